@@ -36,7 +36,7 @@ func TestDrain_PreventsTrialsWhileSuspended(t *testing.T) {
 		must(t, DrainsOf(w.engine).Announce("alice"))
 		sample("C1")
 		w.items.mu.Lock()
-		w.items.spared = "the instance is on trial"
+		w.items.spared = "the instance is on probation"
 		w.items.mu.Unlock()
 		sample("C1")
 		w.want(attrPut, disabled)

@@ -166,7 +166,7 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 	case n.Fate == revise.Dropped, n.Fate == revise.Changed && n.Action.Never:
 		p.add(k, false, "%s is dropped", action)
 	case n.Action.Verb == sample.VerbRedistribute && en.progress.Cancelled != "":
-		p.add(k, false, "%s was cancelled, and waits for the next opening", action)
+		p.add(k, false, "%s was cancelled, and waits until the rule opens again", action)
 	case n.Fate == revise.Changed:
 		p.add(k, true, "%s replaces the action that waits", action)
 	case n.Fate == revise.Replacing:
@@ -174,11 +174,11 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 	case n.Fate == revise.Following:
 		p.add(k, true, "%s runs once the actions before it have succeeded", action)
 	case n.Fate == revise.Spent:
-		p.add(k, false, "%s has had its turn, and is not repeated", action)
+		p.add(k, false, "%s has already run, and is not repeated", action)
 	case en.intent.Edge == rule.EdgeClear:
-		p.add(k, false, "%s waits for the next clearing", action)
+		p.add(k, false, "%s waits until the rule clears again", action)
 	default:
-		p.add(k, false, "%s waits for the next opening", action)
+		p.add(k, false, "%s waits until the rule opens again", action)
 	}
 }
 

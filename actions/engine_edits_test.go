@@ -21,10 +21,10 @@ var editStories = map[string]string{
 	"a deleted action is dropped": `
 		actions: [{mqsc: CLEAR QLOCAL(bad), retry: 4s}, {exec: [/b]}] => CLEAR QLOCAL(bad)
 		actions: [{exec: [/b]}] => /b # mqsc CLEAR QLOCAL(bad) is dropped
-		actions: [{mqsc: CLEAR QLOCAL(bad), retry: 4s}, {exec: [/b]}] => # waits for the next opening`,
+		actions: [{mqsc: CLEAR QLOCAL(bad), retry: 4s}, {exec: [/b]}] => # waits until the rule opens again`,
 	"a corrected webhook is called": `
 		actions: [{exec: [/a]}, {webhook: "http://h/bad", retry: 1h}] => /a http://h/bad
-		actions: [{exec: [/b]}, {webhook: "http://h/good", retry: 1h}] => http://h/good # exec /b has had its turn`,
+		actions: [{exec: [/b]}, {webhook: "http://h/good", retry: 1h}] => http://h/good # exec /b has already run`,
 	"allow_last helps": `
 		alone =>
 		actions: [{put: DISABLED}], on_clear: revert =>
@@ -44,14 +44,14 @@ var editStories = map[string]string{
 		actions: [{exec: [/good], retry: 1s, attempts: 3}] =>`,
 	"a new limit counts the earlier attempts": `
 		actions: [{webhook: "http://h/bad", retry: 2s}, {exec: [/a]}] => http://h/bad http://h/bad
-		actions: [{webhook: "http://h/bad", retry: 2s, attempts: 2}, {exec: [/a]}] => # has had its turn`,
+		actions: [{webhook: "http://h/bad", retry: 2s, attempts: 2}, {exec: [/a]}] => # has already run`,
 	"a running program does not restart": `
 		actions: [{exec: [/slow], retry: 1s}, {webhook: "http://h/old"}] => /slow
 		actions: [{exec: [/other], retry: 1s}, {webhook: "http://h/new"}] => http://h/new # has begun in its old form`,
 	"on_clear follows edits": `
 		on_clear: [{exec: [/bad], retry: 3s}] =>
 		reader => /bad /bad
-		on_clear: [{exec: [/good], retry: 3s}, {exec: [/added]}] => /good # waits for the next clearing`,
+		on_clear: [{exec: [/good], retry: 3s}, {exec: [/added]}] => /good # waits until the rule clears again`,
 	"a removed rule ends its on_clear": `
 		actions: [{put: DISABLED}], on_clear: [{exec: [/bad], retry: 4s}, {put: ENABLED}] => PUT=DISABLED
 		reader => /bad
@@ -67,7 +67,7 @@ var editStories = map[string]string{
 		alone => PUT=ENABLED`,
 	"an alert gains actions": `
 		name: S =>
-		actions: [{exec: [/a]}, {mqsc: CLEAR QLOCAL(X)}, {webhook: "http://h/a"}, {rank: 0}], on_clear: revert => CLWLRANK=0 # exec /a waits for the next opening
+		actions: [{exec: [/a]}, {mqsc: CLEAR QLOCAL(X)}, {webhook: "http://h/a"}, {rank: 0}], on_clear: revert => CLWLRANK=0 # exec /a waits until the rule opens again
 		actions: [{exec: [/a]}, {mqsc: CLEAR QLOCAL(X)}, {webhook: "http://h/a"}, {rank: 0}], on_clear: revert =>
 		reader => CLWLRANK=5`,
 	"actions return without their program": `
@@ -98,7 +98,7 @@ var editStories = map[string]string{
 		actions: [{priority: 0}, {exec: [/bad], retry: 1h}, {put: DISABLED}], on_clear: revert => CLWLPRTY=0 CLWLUSEQ=ANY`,
 	"only an earlier failure rules out an added lowering": `
 		actions: [{exec: [/bad], attempts: 1}] => /bad
-		actions: [{exec: [/bad], attempts: 1}, {put: DISABLED}], on_clear: revert => # put DISABLED waits for the next opening
+		actions: [{exec: [/bad], attempts: 1}, {put: DISABLED}], on_clear: revert => # put DISABLED waits until the rule opens again
 		actions: [{rank: 0}, {exec: [/bad], attempts: 1}], on_clear: revert => CLWLRANK=0`,
 	"an unrelated edit repeats nothing": `
 		actions: [{rank: 0}], on_clear: [{rank: 5}] => CLWLRANK=0
@@ -108,7 +108,7 @@ var editStories = map[string]string{
 		actions: [{put: DISABLED}], on_clear: revert => PUT=DISABLED
 		revert => PUT=ENABLED
 		name: S =>
-		actions: [{put: DISABLED}, {priority: 0}], on_clear: revert => # put DISABLED waits for the next opening
+		actions: [{put: DISABLED}, {priority: 0}], on_clear: revert => # put DISABLED waits until the rule opens again
 		reader =>
 		name: S =>
 		no reader =>

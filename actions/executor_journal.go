@@ -28,7 +28,7 @@ func (s *step) journalEntry(r journal.Result, reason string) journal.Entry {
 	}
 	switch {
 	case reason == "" && s.decision.IsRepeated:
-		line.Reason = "the lowering was undone; only revert or a hold keeps the instance in the balancing"
+		line.Reason = "the lowering was undone; to keep the instance in use, run revert or hold"
 	case reason == "":
 		line.Reason = en.intent.Reason
 	case en.intent.By != "" && en.intent.Reason != "":

@@ -51,12 +51,12 @@ func TestOverruledBeforeItBegins(t *testing.T) {
 		line     string // the expected journal line
 		later    bool   // the action runs after the hold is released
 	}{
-		{"a hold, a person's run", rule.Action{}, hold, "redistribute blocked: held by anna", false},
+		{"a hold, a person's run", rule.Action{}, hold, "redistribute blocked: on hold by anna", false},
 		{"a cancel, a person's run", rule.Action{}, cancel, "redistribute superseded: cancelled by anna", false},
-		{"a hold, a rule's run", moveAction, hold, "redistribute blocked: held by anna", true},
+		{"a hold, a rule's run", moveAction, hold, "redistribute blocked: on hold by anna", true},
 		{"a cancel, a rule's run", moveAction, cancel, "redistribute no_change: cancelled by anna", false},
-		{"a hold, a program", script, hold, "exec /opt/fix DCQ1 blocked: held by anna", true},
-		{"a hold, a change", put(disabled), hold, "put DISABLED blocked: held by anna", true},
+		{"a hold, a program", script, hold, "exec /opt/fix DCQ1 blocked: on hold by anna", true},
+		{"a hold, a change", put(disabled), hold, "put DISABLED blocked: on hold by anna", true},
 		{"the reversed edge, a rule's run", moveAction, reversed, "redistribute superseded: the situation opened or cleared in the meantime", false},
 		{"the reversed edge, a program", script, reversed, "exec /opt/fix DCQ1 superseded: the situation opened or cleared in the meantime", false},
 		{"the reversed edge, a change", put(disabled), reversed, "put DISABLED superseded: the situation opened or cleared in the meantime", false},
@@ -115,7 +115,7 @@ func TestManualRun_EndedWhileWaitingForASlot(t *testing.T) {
 		reason string
 	}{
 		"cancelled": {func(w *world) { _, err := w.engine.CancelMove("bert", queueName); must(w.t, err) }, "cancelled by bert"},
-		"held":      {func(w *world) { w.hold(queueName) }, "held by anna"},
+		"held":      {func(w *world) { w.hold(queueName) }, "on hold by anna"},
 		"never": {
 			func(w *world) { w.items.set(func(f *fakeItems) { f.never = true }) }, "redistribute: never",
 		},

@@ -34,7 +34,7 @@ func TestWhileDown_ProgramsAndWebhooks(t *testing.T) {
 		"standby daemon": {status: "DOWN", stoodBy: true, posts: 1, reason: "stood by"},
 		"drained":        {status: "DOWN", drained: true, posts: 1, reason: "is drained"},
 		"refused":        {posts: 1, reason: "may be running"},
-		"hold":           {status: "DOWN", held: true, reason: "held by anna"},
+		"hold":           {status: "DOWN", held: true, reason: "on hold by anna"},
 		"observe":        {status: "DOWN", observe: true},
 		"other rule":     {status: "DOWN", needsAnswer: true, reason: "waiting for a sample"},
 	} {

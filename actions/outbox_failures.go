@@ -121,7 +121,7 @@ func (en *entry) gaveUpBefore(index int) bool {
 	return slices.ContainsFunc(en.progress.Failures, func(f statedb.Failure) bool { return f.Final && f.Index < index })
 }
 
-const reasonNoRunLeft = "the program has used all its attempts in this opening"
+const reasonNoRunLeft = "the program has used all its attempts since the rule opened"
 
 // reasonToSkip returns why the intent's own history rules an action out, or "". d is the decision without that history.
 //
@@ -137,7 +137,7 @@ func (en *entry) reasonToSkip(index int, d *decide.Decision) string {
 	case en.progress.LacksRun && (a.Verb == sample.VerbExec || a.Verb == sample.VerbMQSC) && !isSecondPass:
 		return "skipped, because an earlier program has used all its attempts"
 	case isSecondPass && a.OncePerEdge(en.intent.Origin), failure != nil && failure.Final:
-		return "this action is not repeated for the same edge"
+		return "this action is not repeated until the rule opens or clears again"
 	case en.progress.Notified && a.Notifies():
 		return "handled while the queue manager was down"
 	case en.gaveUpBefore(index) && !a.Notifies() && !mayRaise && !en.progress.OriginOf(index).Replaces:

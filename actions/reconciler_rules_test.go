@@ -82,7 +82,7 @@ func (d *deployment) wantRestored(priority, useQ string) {
 func TestDeployment_LowersAgainAndRestoresItsValues(t *testing.T) {
 	t.Parallel()
 	type values struct{ priority, useQ string }
-	namesRevert := func(line journal.Entry) bool { return strings.Contains(line.Reason, "only revert or a hold") }
+	namesRevert := func(line journal.Entry) bool { return strings.Contains(line.Reason, "run revert or hold") }
 	for name, c := range map[string]struct{ set, last values }{
 		"REPLACE":                        {values{"5", "QMGR"}, values{"5", "QMGR"}},
 		"REPLACE with a higher priority": {values{"7", "QMGR"}, values{"7", "QMGR"}},

@@ -319,7 +319,7 @@ func TestManualRun_EndedByARaising(t *testing.T) {
 		w.tick(w.intent("E", open, put(enabled)))
 		w.runIntervals(3)
 		w.want(attrPut, enabled)
-		if got := w.runOf(run.ID); !got.Over || got.Report.Moved == 0 || got.Report.Reason != "E puts the instance back into the balancing" {
+		if got := w.runOf(run.ID); !got.Over || got.Report.Moved == 0 || got.Report.Reason != "E puts the instance back into use" {
 			t.Errorf("%+v", got)
 		}
 	})
@@ -350,7 +350,7 @@ func TestManualRun_EndedByAHold(t *testing.T) {
 		must(w.t, w.engine.Hold("bert", queueName, "patching", time.Time{}))
 		w.runIntervals(3)
 		got := w.runOf(run.ID)
-		if !got.Over || got.State != RunCancelled || !strings.HasPrefix(got.Report.Reason, "held by bert") || got.Report.Moved == 0 {
+		if !got.Over || got.State != RunCancelled || !strings.HasPrefix(got.Report.Reason, "on hold by bert") || got.Report.Moved == 0 {
 			t.Errorf("%+v", got)
 		}
 		if n := w.store.pending(); n != 0 {

@@ -11,9 +11,9 @@ defaults:
   sample: 30s
   for: 1 sample
 situations:
-  # A partial repository that no full repository reaches goes on with what it
-  # knows, and what it does not know is not found. A CLUSSDR that somebody defined
-  # leads to a full repository, also before that has answered once.
+  # A partial repository that reaches no full repository uses its old records, and
+  # cannot find any other queue. A manually defined CLUSSDR
+  # counts as a channel to a full repository, even before its first answer.
   - name: RepositoryChannelDown
     description: The channel to a full repository does not run
     watch: {channel: "*", cluster: C1}
@@ -57,8 +57,8 @@ situations:
       - weight: 1
     on_clear: revert
 
-  # What arrives and cannot be delivered goes to the dead-letter queue: let the
-  # cluster send elsewhere while somebody looks. It is held unless every cluster
+  # Messages that cannot be delivered go to the dead-letter queue. This rule makes the
+  # cluster send elsewhere while you find the cause. The action is blocked unless every cluster
   # queue of this queue manager has another instance.
   - name: DeadLetters
     watch: {qmgr: "*"}

@@ -16,7 +16,7 @@ situations:
   # Only for readers that take every message. With selectors, one message that no reader wants would keep the
   # queue disabled. The availability rule tells these cases apart, so prefer it.
   - name: ReaderHangs
-    description: The queue is open for input, messages wait, and for two minutes nobody has read one.
+    description: The queue is open for input, messages wait, and for two minutes no application has got one.
     watch: {queue: "ORDERS*"}
     formula: $waiting and IPPROCS > 0 and LGETAGE > 120
     # Without this line the instance would be enabled again as soon as the hanging reader is gone.

@@ -49,7 +49,7 @@ groups:
         annotations:
           summary: "messages are late on {{ $labels.qmgr }}, or its daemon cannot act"
           description: "The daemon at {{ $labels.instance }} has a critical alert, but reaches no Alertmanager."
-          next_step: "Run situationd status on that host. It shows the cause and the remedy."
+          next_step: "Run situationd status on that host. It shows the cause and the fix."
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdneedsperson"
 
       - alert: SituationdDown
@@ -173,7 +173,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the daemon at {{ $labels.peer }} does not answer {{ $value }} of its peers"
-          description: "It cannot confirm their actions, and nobody knows whether its readers work."
+          description: "It cannot confirm their actions, and it is unknown whether its readers work."
           next_step: "Start that daemon. If it runs, situationd doctor on a peer shows the cause."
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdpeerdown"
 
@@ -195,7 +195,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.queue }} on {{ $labels.qmgr }} is not protected"
-          description: "If its reader fails, the rule cannot do all that it asks."
+          description: "If its reader fails, the rule cannot run all its actions."
           next_step: "Run situationd doctor on that host. It shows the reason and the fix."
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdqueueunprotected"
 

@@ -392,7 +392,7 @@ tests:
           - exp_labels: {severity: warning, job: situationd, namespace: mq, peer: "http://c:9420", peer_qmgr: QM3}
             exp_annotations:
               summary: the daemon at http://c:9420 does not answer 2 of its peers
-              description: "It cannot confirm their actions, and nobody knows whether its readers work."
+              description: "It cannot confirm their actions, and it is unknown whether its readers work."
               next_step: "Start that daemon. If it runs, situationd doctor on a peer shows the cause."
               runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdpeerdown"
 
@@ -414,7 +414,7 @@ tests:
           - exp_labels: {severity: warning, job: situationd, instance: a, qmgr: QM2, queue: PAY}
             exp_annotations:
               summary: PAY on QM2 is not protected
-              description: "If its reader fails, the rule cannot do all that it asks."
+              description: "If its reader fails, the rule cannot run all its actions."
               next_step: "Run situationd doctor on that host. It shows the reason and the fix."
               runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdqueueunprotected"
 
@@ -457,7 +457,7 @@ tests:
             exp_annotations:
               summary: messages are late on QM2, or its daemon cannot act
               description: "The daemon at a has a critical alert, but reaches no Alertmanager."
-              next_step: "Run situationd status on that host. It shows the cause and the remedy."
+              next_step: "Run situationd status on that host. It shows the cause and the fix."
               runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdneedsperson"
       - {alertname: SituationdNeedsPerson, eval_time: 17m}
       - alertname: SituationdAlertsNotSent

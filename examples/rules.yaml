@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../packaging/schema/rules.schema.json
-# Three rules for a cluster queue whose reader fails, each on its own queue. Each rule steers new messages
+# Three rules for a cluster queue whose reader fails, each on its own queue. Each rule sends new messages
 # to the other instances, moves the waiting ones, alerts, and restores the queue when a reader returns.
 # A fourth rule pages when the two formulas cannot help.
 # The formulas do not act on a reader that hangs. To get the warning LongWait for it, turn MONQ on:
@@ -27,7 +27,7 @@ situations:
     formula: IPPROCS == 0 and CURDEPTH > 0
     recovery: IPPROCS > 0
     sample: 1s
-    actions: [{rank: 0, useq: any}, {redistribute: true}]   # useq also steers senders on this queue manager
+    actions: [{rank: 0, useq: any}, {redistribute: true}]   # with useq, this also covers senders on this queue manager
     on_clear: revert
     alert: {summary: "${QUEUE} on ${QMGR} has no reader"}
 

@@ -63,7 +63,7 @@ tests:
       - {at: 7s, item: QM2/DCQ1, active: [], actions: [priority 5], alerts: []}
       - {at: 7s, item: QM3/DCQ1, active: [], actions: []}
 
-  - name: the pulse finds a steady reader's death, and its return
+  - name: the quick check finds a steady reader's death, and its return
     pulse: true
     items:
       QM2/DCQ1: {IPPROCS: 1x4 0 0 1, CURDEPTH: 0x4 50 100 0, CLWLPRTY: 5}

@@ -23,7 +23,7 @@ func (c *Conn) markAutomatedChanges(ctx context.Context, need *Need, out *Sample
 	}
 	changes, err := source.Changes(ctx)
 	if err != nil {
-		out.Problems = append(out.Problems, "configuration events cannot be read, so changes by automation count as a person's: "+err.Error())
+		out.Problems = append(out.Problems, "configuration events cannot be read, so the daemon treats changes by your deployment tools as changes by a person: "+err.Error())
 		return
 	}
 	latestAuthors := map[string]string{}

@@ -29,14 +29,14 @@ func (s *State) dropSenselessValues() (dropped []string) {
 			*count = 0
 		}
 	}
-	checkCount("leftovers", &facts.Leftovers, math.MaxInt)
+	checkCount("unselected messages", &facts.Leftovers, math.MaxInt)
 	checkCount("lowerings of to_idle", &facts.ToIdle.BudgetUsed, availability.LoweringBudget)
 	checkCount("lowerings of max_job", &facts.ToIdle.MaxJobBudgetUsed, availability.LoweringBudget)
 	checkCount("pending lowerings of max_job", &facts.ToIdle.MaxJobPendingCost, availability.LoweringBudget)
 	checkCount("relapses", &s.relapses.Count, availability.MaxDoublings)
 	checkCount("restarts", &s.restarts.Count, availability.MaxRestarts)
-	checkCount("failed trials", &s.outage.Trial.Failures, availability.MaxDoublings)
-	checkCount("messages at the start of the trial", &s.outage.Trial.Waiting, math.MaxInt)
+	checkCount("failed probations", &s.outage.Trial.Failures, availability.MaxDoublings)
+	checkCount("messages at the start of the probation", &s.outage.Trial.Waiting, math.MaxInt)
 	return dropped
 }
 

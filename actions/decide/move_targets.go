@@ -30,7 +30,7 @@ const AliasNeedsAddress = "a put to a clustered alias resolves to the local queu
 
 // PatternSkipsReplies is the reason why an availability rule does not move messages off a reply queue that it selects by
 // pattern. The pattern of a formula does not select such a queue at all.
-const PatternSkipsReplies = "the name suggests replies, which must not leave their requester, and the rule has only a pattern for it"
+const PatternSkipsReplies = "the queue's name suggests replies, which must stay near their requester, and the rule matches it only by a pattern"
 
 // RequiredConfirmation returns which peer reports a move requires about its target instances. ibmAlias
 // is set for a clustered alias on IBM MQ.

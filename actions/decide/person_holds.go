@@ -30,7 +30,7 @@ func HoldBlocks(h *PersonHold, k Kind) bool { return h != nil && (k != KindRaisi
 
 // Sentence describes the hold.
 func (h *PersonHold) Sentence() string {
-	s := "held by " + h.By + " since " + h.Since.UTC().Format(time.RFC3339)
+	s := "on hold by " + h.By + " since " + h.Since.UTC().Format(time.RFC3339)
 	if !h.Until.IsZero() {
 		s += " until " + h.Until.UTC().Format(time.RFC3339)
 	}

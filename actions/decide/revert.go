@@ -18,7 +18,7 @@ func revertClaims(in *rule.Intent, a *rule.Action, f *Facts) Decision {
 		claims = slices.DeleteFunc(claims, func(cl *Claim) bool { return !cl.mayHave(a.Only[cl.Attr]) })
 	}
 	if len(claims) == 0 {
-		return Decision{Result: NoChange, Reason: "nothing of ours to give back"}
+		return Decision{Result: NoChange, Reason: "situationd has no changed value to restore"}
 	}
 	var reason string
 	for _, cl := range claims {
@@ -85,7 +85,7 @@ func revertAll(in *rule.Intent, f *Facts) Decision {
 	}
 	d.Result = Act
 	if len(d.Changes) == 0 {
-		d.Result, d.Reason = NoChange, "nothing of ours is there any more"
+		d.Result, d.Reason = NoChange, "the value that situationd set is no longer there"
 	}
 	return d
 }

@@ -171,7 +171,7 @@ step_restart_daemon() {
 
 drain() { inside d3 situationd drain --yes --timeout 90s "$@"; }
 
-# IBM MQ may allow only administrators to suspend a queue manager. The trial then follows the advice of drain.
+# IBM MQ may allow only administrators to suspend a queue manager. This step then follows the advice of drain.
 drain_was_refused() { grep -q 'as an MQ administrator' "$REPORT/drain.txt"; }
 
 # change_authority AUTHADD|AUTHRMV: the authority of the grant drain. The daemon has it only for drain and undo.

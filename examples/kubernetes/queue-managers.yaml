@@ -1,4 +1,4 @@
-# Three queue managers of the MQ Operator in cluster C1, for a trial. QM1 and QM2 are full repositories, and QM2 has Native HA.
+# Three queue managers of the MQ Operator in cluster C1, for a test. QM1 and QM2 are full repositories, and QM2 has Native HA.
 # Read IBM's licence. Then fill in `license` and `version` of each, as your Operator requires.
 # Outside OpenShift, also set web.route.enabled to false. Without the Prometheus Operator, do the same with
 # queueManager.metrics.serviceMonitor.enabled.

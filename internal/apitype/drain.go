@@ -258,13 +258,13 @@ func (s *DrainState) Obstacle(force bool) string {
 		return s.QMgr + " must not stop: " + first.Text + more + "; reroute its senders and stop the channel, or add --except " + first.Channel
 	}
 	if first.Queue == "" {
-		return s.QMgr + " must not stop: " + first.Text + more + "; mend that, or add --force"
+		return s.QMgr + " must not stop: " + first.Text + more + "; fix that, or add --force"
 	}
 	flag := "--except " + first.Queue
 	if first.Protected {
 		flag = "--force"
 	}
-	return "not every cluster queue of " + s.QMgr + " is known to be served elsewhere: " + first.String() + more + "; mend that, or add " + flag
+	return "not every cluster queue of " + s.QMgr + " is known to be served elsewhere: " + first.String() + more + "; fix that, or add " + flag
 }
 
 // IsObstaclePassing reports whether everything that forbids the drain should end by itself.

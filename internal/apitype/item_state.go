@@ -49,7 +49,7 @@ func (v Verdict) Describe(warmsUp bool) string {
 // holds that operators set.
 func (v Verdict) Word() string {
 	if v == VerdictHold {
-		return "not recovered"
+		return "unchanged"
 	}
 	return string(v)
 }

@@ -58,13 +58,13 @@ func (s *ServiceStatus) DescribeService() string {
 	}
 	switch {
 	case s.OnTrial:
-		words = append(words, "on trial")
+		words = append(words, "on probation")
 	case s.Spared != "":
 		words = append(words, "not lowered")
 	case s.CatchingUp:
 		words = append(words, "catching up")
 	case s.Uneven:
-		words = append(words, "deep beside an empty instance")
+		words = append(words, "deep while another instance is empty")
 	}
 	switch period := fmt.Sprintf("%.0fs", s.PollPeriodS); {
 	case s.PollsTooSeldom:
@@ -81,7 +81,7 @@ func (s *ServiceStatus) DescribeService() string {
 		words = append(words, wording.Count(s.Holders, "connection")+" without a commit")
 	}
 	if s.Leftovers > 0 {
-		words = append(words, wording.Count(s.Leftovers, "leftover"))
+		words = append(words, wording.Count(s.Leftovers, "unselected message"))
 	}
 	return strings.Join(words, ", ")
 }

@@ -122,7 +122,7 @@ func printRouting(w io.Writer, x *api.Explanation) error {
 	}
 	switch {
 	case x.Chosen == nil:
-		fmt.Fprintf(&b, "=> nobody: a put gets %s\n", x.Reason)
+		fmt.Fprintf(&b, "=> no instance: a put gets %s\n", x.Reason)
 	case len(x.Share) > 1 && len(x.Unknown) > 0:
 		fmt.Fprintf(&b, "=> %s\n", workload.Shares(x.Share))
 	case len(x.Share) > 1:

@@ -79,7 +79,7 @@ func (r *protectReporter) end(err error) error {
 	case errors.As(err, new(*protect.UndecidedError)):
 		return &cmdutil.ExitError{Code: cmdutil.ExitUnreachable, Err: err}
 	case err == nil:
-		err = fmt.Errorf("protect has left out %s, where the rule may be missing; run protect again when that is mended", wording.List(r.failed, maxNamed))
+		err = fmt.Errorf("protect has left out %s, where the rule may be missing; run protect again when that is fixed", wording.List(r.failed, maxNamed))
 	}
 	return &cmdutil.ExitError{Code: worseCode(r.code, cmdutil.ExitFailed), Err: err}
 }

@@ -34,7 +34,7 @@ func serveMovesByName(w http.ResponseWriter, r *http.Request) {
 	case ask.Queue == "CANCELLED":
 		answer = `"state":"cancelled","reason":"cancelled by anna"`
 	case ask.Queue == "HELD":
-		answer = `"state":"cancelled","reason":"held by anna"`
+		answer = `"state":"cancelled","reason":"on hold by anna"`
 	case ask.Queue == "BOUND":
 		answer = `"state":"left","remaining":3,"left":{"bound":3},"in_doubt":true`
 	}
@@ -59,7 +59,7 @@ func TestRedistribute_SeveralQueues(t *testing.T) {
 		want string
 	}{
 		{thirty + " APP.Q01", 0, `^30 queues on QM3: 60 messages moved, 0 there now\n +60  to QM2\n$`},
-		{"READ1 HELD A READ2", 5, `2 messages moved.*\n.*\nREAD1, READ2: .*reads <queue>\nHELD: held by anna\n.*3 of 4 queues\n$`},
+		{"READ1 HELD A READ2", 5, `2 messages moved.*\n.*\nREAD1, READ2: .*reads <queue>\nHELD: on hold by anna\n.*3 of 4 queues\n$`},
 		{"A BOUND", 0, `3  stay: bound .* \(BOUND\)\nBOUND: it is unknown whether`},
 		{"A CANCELLED B C", 1, `(?s)2 messages moved.*\nB, C: not started`},
 		{"A MOVING --cancel", 0, `^MOVING: the run of anna ends.*\n$`},

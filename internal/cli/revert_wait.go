@@ -46,7 +46,7 @@ func waitPropagated(ctx context.Context, env *cmdutil.Env, client *daemonClient,
 		all := len(seen.SeenBy) + len(seen.UnseenBy)
 		switch {
 		case all == 0:
-			fmt.Fprintf(env.Stderr, "%s: local change done; nobody can tell who else knows of it\n", queue)
+			fmt.Fprintf(env.Stderr, "%s: local change done; it is unknown which other members have learned of it\n", queue)
 		case len(seen.UnseenBy) > 0:
 			missing++
 			fmt.Fprintf(env.Stderr, "%s: local change done, %d of %d peers informed; not yet %s\n", queue, len(seen.SeenBy), all, strings.Join(seen.UnseenBy, ", "))

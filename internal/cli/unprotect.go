@@ -81,7 +81,7 @@ func unprotectOn(ctx context.Context, d *estate.Daemon, request apitype.Unprotec
 	w := removalWriter{o: o, queues: answer.Removed, summarizes: summarizes && len(answer.Removed) >= minSummarized, isDone: !request.DryRun}
 	w.describe(&before)
 	w.commands("a later deployment can starve an instance by resetting its priority; to prevent that, set all to 0 now, at the same time:", before.Levelling)
-	w.commands("a later deployment of the priorities from before protect can send messages to a reserve; if your scripts have them, set them now, in this order:", before.Unshifting)
+	w.commands("a later deployment of the priorities from before protect can send messages to a backup instance; if your scripts have them, set them now, in this order:", before.Unshifting)
 	if w.summarizes && request.DryRun {
 		o.note(eachHint)
 	}

@@ -216,7 +216,7 @@ func TestParse_Access_IsChecked(t *testing.T) {
 	dir := folder(t)
 	for text, want := range map[string]string{
 		`tls: required`:      "the only value of tls here is off, not required [value]",
-		`operators: [alice]`: "nobody can log in on the port, so operators has no effect [nobody]",
+		`operators: [alice]`: "no user can log in on the port, so operators has no effect [nobody]",
 		`web_config: web.yml, operators: [alice, alice]`:                                    "alice is listed twice [twice]",
 		`web_config: web.yml, operators: ["group:"]`:                                        "an operator is a user, or group:NAME, not group: [value]",
 		`proxy: {from: [10.0.0.5]}`:                                                         "http.proxy needs external_url: the daemon accepts changes of a browser only from there [missing]",

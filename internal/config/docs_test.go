@@ -27,7 +27,7 @@ are read again when they change. A proxy is used only if a key names it, or with
 	"journal":   "These maps are at the top of the file too. Write `exec.allow` as `exec: {allow: [/opt/ops]}`.\n\n",
 	placeMQWeb:  likeAlertmanager,
 	placeOAuth2: likeAlertmanager,
-	placePeer: `All keys of an item of alertmanagers. These differ:
+	placePeer: `A peer is the daemon of another queue manager. An item has all keys of an item of alertmanagers. These differ:
 
 `,
 	placeWebhook: `Add an item if the address of a webhook action needs a login, a certificate or a proxy. For an address that matches no item, the daemon uses no password and no proxy.

@@ -41,7 +41,7 @@ func (l *loader) http(n *yaml.Node) {
 		l.errorf(proxy, "missing", "write external_url: https://mq.example.com/", "http.proxy needs external_url: the daemon accepts changes of a browser only from there")
 	}
 	if len(h.Operators) > 0 && h.WebConfig == "" && h.Proxy == nil && !l.failed() {
-		l.warnf(operators, "nobody", "name a web_config with users, or a proxy", "nobody can log in on the port, so operators has no effect")
+		l.warnf(operators, "nobody", "name a web_config with users, or a proxy", "no user can log in on the port, so operators has no effect")
 	}
 }
 

@@ -51,7 +51,7 @@ var (
 	hangs       = situations.ServiceStatus{State: sample.StateUnserved}
 	noneServed  = situations.ServiceStatus{State: sample.StateUnserved, Spared: "no other instance is served"}
 	noneKeepsUp = situations.ServiceStatus{State: sample.StateBehind, Spared: "no other instance keeps up"}
-	onTrial     = situations.ServiceStatus{State: sample.StateUnserved, OnTrial: true, Spared: "the instance is on trial"}
+	onTrial     = situations.ServiceStatus{State: sample.StateUnserved, OnTrial: true, Spared: "the instance is on probation"}
 	catchingUp  = situations.ServiceStatus{State: sample.StateBusy, CatchingUp: true}
 )
 
@@ -96,7 +96,7 @@ func peer(state triage.PeerState) func(*triage.Facts) {
 func TestQueue_ShowsTheStatesOfItsInstances(t *testing.T) {
 	t.Parallel()
 	for want, status := range map[string]situations.ServiceStatus{
-		"The trial ends when a message is got": onTrial, "unserved, on trial": onTrial, "The reader on QM2 is recovering.": catchingUp,
+		"It passes when a reader gets a message": onTrial, "unserved, on probation": onTrial, "The reader on QM2 is recovering.": catchingUp,
 		"busy, polls every 45s, 2 leftovers": {State: sample.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
 	} {
 		w := outage(t, ", redistribute: true", 0)
@@ -181,7 +181,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, formula.False
 			act(actions.ItemState{Intent: "revert", Failure: "not authorized"})(f)
 		}, needsYou, "not authorized"},
-		{"the breaker is open", moves, 0, func(f *triage.Facts) { f.Tripped = []statedb.Trip{{Situation: "PAY.idle"}} }, needsYou, "wait for a person"},
+		{"the breaker is open", moves, 0, func(f *triage.Facts) { f.Tripped = []statedb.Trip{{Situation: "PAY.idle"}} }, needsYou, "blocked until you release them"},
 		{"the journal is full", moves, 0, func(f *triage.Facts) { f.Journal = false }, needsYou, "Make room"},
 		{"marooned", moves, 0, func(f *triage.Facts) {
 			f.Warnings = []apitype.Warning{{Code: catalog.Marooned, Text: "7 are on QM4"}}
@@ -200,7 +200,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			late(withService(hangs))(f)
 			withRun(actions.Job{State: actions.RunMoving})(f)
 		}, needsYou, "only as fast as other instances take them"},
-		{"the reader may hold the late message", backlog, 5, late(withReader(hangs)), needsYou, "the reader may hold the oldest one"},
+		{"the reader may hold the late message", backlog, 5, late(withReader(hangs)), needsYou, "the reader may be working on the oldest one"},
 		{"exclusive input prevents moving the backlog", backlog, 5, func(f *triage.Facts) {
 			withReader(hangs)(f)
 			withRun(actions.Job{State: "reader", Reason: "exclusive input"})(f)

@@ -21,7 +21,7 @@ func TestPages_HaveNoDeadLink(t *testing.T) {
 	w.queue("A/B%", func(a *sample.Attributes) { a.IPPROCS = 0 })
 	w.judge()
 	w.facts.Holds = []decide.PersonHold{{Queue: "A/*", By: "bob", Since: w.facts.At}}
-	w.blockAction("NoReader", "A/B%", "put DISABLED", decide.HoldPerson, "held by bob")
+	w.blockAction("NoReader", "A/B%", "put DISABLED", decide.HoldPerson, "on hold by bob")
 	for i, e := range []journal.Entry{
 		{Queue: "DELETED", Situation: "Removed", Action: "put DISABLED"}, {Queue: "DCQ1", Situation: "Removed", Action: "priority 0"},
 		{Queue: "A/*", Action: "hold", By: "bob"}, {Action: "load rules"}, {Channel: "TO.QM9", Action: "start_channel"},
@@ -62,7 +62,7 @@ func TestAction_ChangeNamesEachAttribute(t *testing.T) {
 
 func TestPages_LeaveOutIdleAttempts(t *testing.T) {
 	t.Parallel()
-	const idle, foreign = "nothing of ours to give back", "somebody else set CLWLPRTY(3), which stays"
+	const idle, foreign = "situationd has no changed value to restore", "somebody else set CLWLPRTY(3), which stays"
 	w := nineMinuteOutage(t)
 	for _, reason := range []string{foreign, idle} {
 		w.journal(t, &journal.Entry{ID: reason, QMgr: "QM2", Queue: "DCQ1", Action: "revert", By: "rule", Result: journal.NoChange, Reason: reason})

@@ -127,7 +127,7 @@ func (a *alerts) families() []httpapi.Family {
 	for _, name := range notify.OwnAlertNames() {
 		own.Add(float64(count[name]), name)
 	}
-	person := httpapi.Family{Name: "situationd_needs_person", Help: "1 while messages are late or the daemon cannot act.", Labels: []string{"qmgr"}}
+	person := httpapi.Family{Name: "situationd_needs_person", Help: "1 while MessagesLate, CannotAct, or a critical ActionFailed, Blind or MessagesHeld fires, else 0.", Labels: []string{"qmgr"}}
 	person.Add(httpapi.Truth(critical), j.QMgr)
 	drained := httpapi.Family{Name: "situationd_qmgr_drained", Help: "1 if the queue manager is drained, and its sampled cluster queues are empty.", Labels: []string{"qmgr"}}
 	if j.Sample != nil { // without a value, Prometheus keeps the one from before a reboot as the latest
@@ -139,7 +139,7 @@ func (a *alerts) families() []httpapi.Family {
 // waitFamily returns the longest wait of each instance that an availability rule measures. An acting rule
 // takes precedence over an observing one.
 func waitFamily(j *triage.Judgement, items []situations.ItemStatus) httpapi.Family {
-	f := httpapi.Family{Name: "situationd_queue_wait_seconds", Help: "How long the oldest message of the instance has waited for a reader.", Labels: []string{"qmgr", "queue"}}
+	f := httpapi.Family{Name: "situationd_queue_wait_seconds", Help: "How long the queue's oldest message had waited for a reader at the last sample. It needs an availability rule.", Labels: []string{"qmgr", "queue"}}
 	seen := map[string]bool{}
 	for _, observes := range []bool{false, true} {
 		for i := range items {

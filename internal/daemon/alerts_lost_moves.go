@@ -109,7 +109,7 @@ func (l *lostMoves) check(ctx context.Context, occasion lossOccasion) {
 	}
 	connections, err := l.mover.ReadConnections(ctx)
 	if backend.IsRefusal(err) {
-		l.logger.Warn("cannot display the connections, so messages that a lost connection holds raise no alert", "reason", err)
+		l.logger.Warn("cannot display the connections, so uncommitted messages of a lost connection raise no alert", "reason", err)
 	} else if err != nil {
 		l.isSettled.Store(true) // a lasting failure must not keep other alerts open
 		return

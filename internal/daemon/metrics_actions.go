@@ -5,22 +5,22 @@ import "github.com/situationd/situationd/internal/httpapi"
 // actionFamilies returns the metrics of the actions, the journal and the alerts.
 func (d *Daemon) actionFamilies() []httpapi.Family {
 	stats := d.engine.Stats()
-	attempts := httpapi.Family{Name: "situationd_actions_total", Help: "Attempts by action and result.", Kind: httpapi.Counter, Labels: []string{"action", "result"}}
+	attempts := httpapi.Family{Name: "situationd_actions_total", Help: "Attempts to run an action, by action and result.", Kind: httpapi.Counter, Labels: []string{"action", "result"}}
 	for _, c := range stats.Counts {
 		attempts.Add(float64(c.N), string(c.Verb), string(c.Result))
 	}
-	held := httpapi.Family{Name: "situationd_actions_held", Help: "Blocked actions by guard.", Labels: []string{"guard"}}
+	held := httpapi.Family{Name: "situationd_actions_held", Help: "Blocked actions. The label guard names the safety check.", Labels: []string{"guard"}}
 	for code, n := range stats.Held {
 		held.Add(float64(n), code)
 	}
 	families := []httpapi.Family{
 		attempts, held,
 		singleValueFamily("situationd_moved_messages_total", "Messages moved to other instances.", httpapi.Counter, float64(stats.Moved)),
-		singleValueFamily("situationd_state_errors_total", "Failed writes and write checks of the daemon's state.", httpapi.Counter, float64(d.checks.disk.stateErrors())),
-		singleValueFamily("situationd_intents", "Unfinished intents.", httpapi.Gauge, float64(stats.Waiting)),
+		singleValueFamily("situationd_state_errors_total", "Failed writes of the daemon's state, and checks that found no room for it.", httpapi.Counter, float64(d.checks.disk.stateErrors())),
+		singleValueFamily("situationd_intents", "Actions that have not finished yet.", httpapi.Gauge, float64(stats.Waiting)),
 		singleValueFamily("situationd_claims", "Changed values that the daemon will restore.", httpapi.Gauge, float64(stats.Claims)),
 		singleValueFamily("situationd_journal_lines_total", "Lines written to the journal.", httpapi.Counter, float64(d.folder.journal.Lines())),
-		singleValueFamily("situationd_journal_lost_lines_total", "Lines that could not be written to the journal.", httpapi.Counter, float64(d.folder.journal.Lost())),
+		singleValueFamily("situationd_journal_lost_lines_total", "Lines that could not be written to the journal at once.", httpapi.Counter, float64(d.folder.journal.Lost())),
 		singleValueFamily("situationd_journal_writable", "0 while the journal cannot be written.", httpapi.Gauge, httpapi.Truth(d.checks.disk.journalWritable())),
 	}
 	families = append(families, d.connectionFamilies()...)

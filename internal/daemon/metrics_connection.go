@@ -14,7 +14,7 @@ import (
 func (d *Daemon) connectionFamilies() []httpapi.Family {
 	planned := httpapi.Family{
 		Name: "situationd_qmgr_planned_stop",
-		Help: "1 if the queue manager was ended in order, and its watched cluster queues were empty.",
+		Help: "1 after a controlled endmqm, if the cluster queues of the acting rules were empty at the last sample.",
 	}
 	failed := httpapi.Family{
 		Name:   "situationd_qmgr_connection_error",

@@ -13,7 +13,7 @@ import (
 // loweredFamily reports for each local cluster queue whether a daemon has lowered it. It has no series without a
 // current sample, because the daemon of another host may have restored the values.
 func (d *Daemon) loweredFamily() httpapi.Family {
-	f := httpapi.Family{Name: "situationd_queue_lowered", Help: "1 while the instance is lowered.", Labels: []string{"qmgr", "queue"}}
+	f := httpapi.Family{Name: "situationd_queue_lowered", Help: "1 while a daemon has lowered PUT, CLWLPRTY or CLWLRANK of the local cluster queue, or CLWLPRTY or CLWLRANK of its cluster receiver, else 0.", Labels: []string{"qmgr", "queue"}}
 	latest := d.source.Latest()
 	if latest == nil || latest.Stale {
 		return f

@@ -21,7 +21,7 @@ func (o *Offline) Hold(by string, r apitype.HoldRequest) (held apitype.Held, err
 		return err
 	})
 	held = apitype.HeldOf(&h)
-	held.Note = "the hold counts from the next start of this daemon; if another daemon acts, repeat the command there"
+	held.Note = "the hold applies from the next start of this daemon; if another daemon acts, repeat the command there"
 	return held, err
 }
 

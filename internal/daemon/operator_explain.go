@@ -183,7 +183,7 @@ func itemRemarks(x *situations.Explained) []string {
 	}
 	add(x.Observe, "the rule only observes: it journals what it would do, and changes nothing")
 	add(x.Blind, "its verdict has been unknown for three intervals or more")
-	add(x.Flapping, "it changes too often; a custom rule lowers it only once the state lasts")
+	add(x.Flapping, "it changes too often; a custom rule lowers it only when the condition stays true")
 	add(x.Disarmed, "the key until ended it; it can open again once its formula was false")
 	add(x.Maintained, "a maintenance window is open; the rule does not act")
 	add(x.Verdict == formula.Unknown && !x.Blind && !x.WarmsUp, "the last sample gave no verdict")

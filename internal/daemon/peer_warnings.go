@@ -41,7 +41,7 @@ func silentPeers(client *peers.Client) []apitype.SilentPeer {
 
 // peerFamily returns the metric of the peers that the daemon polls.
 func peerFamily(client *peers.Client) httpapi.Family {
-	up := httpapi.Family{Name: "situationd_peer_up", Help: "1 if the peer answered its last poll under the right name.", Labels: []string{"peer", "peer_qmgr"}}
+	up := httpapi.Family{Name: "situationd_peer_up", Help: "1 if the daemon at the address peer answered the last poll as the queue manager peer_qmgr, else 0.", Labels: []string{"peer", "peer_qmgr"}}
 	for _, s := range client.States() {
 		up.Add(httpapi.Truth(s.Err == ""), s.Address, s.QMgr)
 	}

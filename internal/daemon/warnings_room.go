@@ -50,7 +50,7 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		add(catalog.OlderRelease, "", "%s", text)
 	}
 	if r.isDiskLow {
-		add(catalog.DiskFull, "", "the queue manager's disk has reached its reserve, so puts fail with 2056, and channels bring no persistent messages")
+		add(catalog.DiskFull, "", "the queue manager's disk is full except for the disk reserve, so puts fail with 2056, and channels cannot deliver persistent messages to it")
 	}
 	if r.isDiskSlow {
 		add(catalog.DiskSlow, "", "the queue manager's disk is slow: each sync takes %d ms or more, and readers and channels wait for it", api.SlowSync.Milliseconds())
@@ -58,7 +58,7 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 	if r.memory >= memoryNearlyFull {
 		where := ""
 		if r.largest != "" {
-			where = ", and queue " + r.largest + " holds the largest part"
+			where = ", and queue " + r.largest + " uses the largest part"
 		}
 		add(catalog.MemoryFull, "", "nonpersistent messages and large properties use at least %d %% of their memory%s; at the limit their puts fail with 2056, and inbound channels pause", memoryNearlyFull, where)
 	}

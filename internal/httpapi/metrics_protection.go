@@ -9,7 +9,7 @@ import (
 
 // protectionFamilies returns the protection metrics: one series for each queue, and one for each of its gaps.
 func protectionFamilies(s apitype.Status) []Family {
-	protected := Family{Name: "situationd_queue_protected", Help: "1 if the watched queue is fully protected.", Labels: []string{"qmgr", "queue"}}
+	protected := Family{Name: "situationd_queue_protected", Help: "1 if the watched queue is fully protected, else 0.", Labels: []string{"qmgr", "queue"}}
 	gaps := Family{Name: "situationd_queue_protection_gap", Help: "1 for each reason why a watched queue is not fully protected.", Labels: []string{"qmgr", "queue", "reason", "level"}}
 	for _, p := range s.Protection {
 		protected.Add(Truth(p.State == rating.Protected), s.QMgr, p.Queue)

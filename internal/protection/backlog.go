@@ -11,21 +11,21 @@ func (c *checker) checkBacklog(r *coveringRule) {
 	if !r.move.Backlog {
 		return
 	}
-	const broken = "max_wait does not hold behind a reader that hangs or is too slow: "
+	const broken = "messages can wait longer than max_wait if a reader hangs or is too slow: "
 	switch {
 	case len(c.Config.Peers) == 0:
-		c.addGap(rating.Backlog, rating.Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and the configuration file has no peers")
+		c.addGap(rating.Backlog, rating.Limit, addPeersFix, broken+"backlog: true needs a report from the target's daemon, and the configuration file has no peers")
 	case len(c.otherQMgrs(hasReport)) == 0:
-		c.addGap(rating.Backlog, rating.Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and no peer does")
+		c.addGap(rating.Backlog, rating.Limit, addPeersFix, broken+"backlog: true needs a report from the target's daemon, and no peer reports on this queue")
 	}
 	if slices.Contains(c.row.Missing, "MSGAGE") && !slices.Contains(c.row.Missing, "UNCOM") { // else DISPLAY QSTATUS was refused
-		c.addGap(rating.Backlog, rating.Limit, MonitoringFix(c.row, c.QMgr), broken+"without MONQ the daemon cannot see how long messages wait, so backlog moves nothing")
+		c.addGap(rating.Backlog, rating.Limit, MonitoringFix(c.row, c.QMgr), broken+"without MONQ the daemon cannot see how long messages wait, so backlog: true moves nothing")
 	}
 	if r.IgnoreBehind {
 		c.addGap(rating.Backlog, rating.Limit, "leave out behind: ignore", broken+"with behind: ignore the rule does not act on a backlog")
 	}
 	if c.Exclusive[c.Name] {
-		c.addGap(rating.Backlog, rating.Limit, sharedInputFix, broken+"the reader has the queue open for exclusive input, so backlog cannot get its messages")
+		c.addGap(rating.Backlog, rating.Limit, sharedInputFix, broken+"the reader has the queue open for exclusive input, so the daemon cannot get the waiting messages")
 	}
 }
 
@@ -35,13 +35,13 @@ const sharedInputFix = "have the application open the queue with MQOO_INPUT_SHAR
 func (c *checker) checkExclusive() {
 	const (
 		fix  = sharedInputFix + ", or try again after 2042"
-		harm = "a move has the queue open for input during each unit of work, and such an open then fails with 2042 (MQRC_OBJECT_IN_USE)"
+		harm = "while the daemon moves messages, the reader's MQOPEN can fail with 2042 (MQRC_OBJECT_IN_USE)"
 	)
 	switch exclusive, known := c.Exclusive[c.Name]; {
 	case c.Exclusive == nil, c.Immovable[c.Name] != "":
 	case exclusive:
 		c.addGap(rating.Exclusive, rating.Advice, fix, "the reader opens the queue for exclusive input; "+harm)
 	case !known && c.Service == nil: // a running daemon waits until it sees the reader
-		c.addGap(rating.Exclusive, rating.Advice, fix, "no reader shows whether it opens the queue for exclusive input; "+harm)
+		c.addGap(rating.Exclusive, rating.Advice, fix, "it is not yet known whether the reader opens the queue for exclusive input; "+harm)
 	}
 }

@@ -39,7 +39,7 @@ func (c *checker) checkDaemon(rules []coveringRule) {
 	case c.Observe:
 		c.addGap(rating.Observe, rating.Off, StopObservingFix, "the daemon only observes")
 	case c.Inactive != "" && c.Unproven == "":
-		c.addGap(rating.Inactive, rating.Limit, "ask the daemon that acts", "%s", c.Inactive)
+		c.addGap(rating.Inactive, rating.Limit, "run the command on the host of the acting daemon", "%s", c.Inactive)
 	}
 	if c.Unproven != "" {
 		c.addGap(rating.Platform, rating.Missing, cmdline.Own("accept", "--config", c.Config.Path), "changes on %s were never tested, so the daemon only watches there", c.Unproven)
@@ -54,14 +54,14 @@ func (c *checker) checkDaemon(rules []coveringRule) {
 	for i := range rules {
 		name := rules[i].Name
 		if slices.Contains(c.Tripped, name) {
-			c.addGap(rating.Breaker, rating.Missing, cmdline.For(c.Sample.QMgr, "release", "--situation", name), "the breaker of %s is open", name)
+			c.addGap(rating.Breaker, rating.Missing, cmdline.For(c.Sample.QMgr, "release", "--situation", name), "the circuit breaker has stopped the actions of %s", name)
 		}
 		if limit, isSlow := c.SlowSamples[name]; isSlow {
 			c.addGap(rating.SlowSamples, rating.Unsure, "check the command server and the network to it, or raise the rule's max_wait or sample",
 				"each sample takes longer than %s, so %s decides nothing", limit, name)
 		}
 		if c.Maintained != nil && !rules[i].Maintenance.IsEmpty() && c.Maintained(rule.Key{Situation: name, QMgr: c.Sample.QMgr, Queue: c.Name}) {
-			c.addGap(rating.Maintenance, rating.Off, "wait for its end, or take it out of the rule", "a maintenance window of %s is open", name)
+			c.addGap(rating.Maintenance, rating.Off, "wait until the window ends, or remove it from the rule", "a maintenance window of %s is open", name)
 		}
 	}
 	c.checkHours(rules)
@@ -98,6 +98,6 @@ func (c *checker) checkOtherDaemons() {
 	}
 	for _, reason := range reasons {
 		qmgrs := c.otherQMgrs(func(in *sample.Instance) bool { return in.Peer.Inaction == reason })
-		c.addGap(rating.PeerInactive, rating.Limit, cmdline.For(qmgrs[0], "status")+" on its host shows the remedy", "on %s: %s", joinNames(qmgrs), reason)
+		c.addGap(rating.PeerInactive, rating.Limit, cmdline.For(qmgrs[0], "status")+" on its host shows the fix", "on %s: %s", joinNames(qmgrs), reason)
 	}
 }

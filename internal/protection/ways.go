@@ -76,7 +76,7 @@ func (c *checker) checkWays(r *coveringRule) {
 				return x.QMgr == in.QMgr && x.Reachable && (c.ClosedWays[x.Channel] == "" || x.Running)
 			}
 			if len(c.otherQMgrs(isOpenWay)) > 0 {
-				level, effect = rating.Limit, "may wait on their way"
+				level, effect = rating.Limit, "may wait on the transmission queue"
 			}
 			c.addGap(rating.ClosedWay, level, fix, "messages %s from %s to %s, because the channel %s failed its last ping (%s)", effect, c.Sample.QMgr, in.QMgr, in.Channel, fault)
 		}

@@ -32,7 +32,7 @@ type PulseObstacle struct {
 
 // Finding returns the obstacle and its consequence, without the fix.
 func (o *PulseObstacle) Finding() string {
-	return "only the samples find a dead reader: " + o.Reason
+	return "a dead reader is found only at the next sample: " + o.Reason
 }
 
 // PulseStatus returns nil if the daemon has no queue to pulse, does not act, or cannot sample.
@@ -57,7 +57,7 @@ func obstacleOf(err error) *PulseObstacle { return &PulseObstacle{Reason: err.Er
 
 func slowObstacle() *PulseObstacle {
 	return &PulseObstacle{
-		Reason: fmt.Sprintf("a pulse takes over %s, so its pauses are too long", SlowPulse.Round(10*time.Millisecond)),
+		Reason: fmt.Sprintf("a quick check takes over %s, so it cannot run often enough", SlowPulse.Round(10*time.Millisecond)),
 		Fix:    "run the daemon nearer to the queue manager, or protect fewer queues that have no reader",
 	}
 }
@@ -92,7 +92,7 @@ func (b *ibm) pulseObstacle(ctx context.Context, names []string, isVisible func(
 		return nil, commands, err
 	}
 	if manager["CMDEV"] == "ENABLED" {
-		return &PulseObstacle{Reason: "CMDEV(ENABLED) would make an event message of each pulse", Fix: "ALTER QMGR CMDEV(NODISPLAY)"}, commands, nil
+		return &PulseObstacle{Reason: "CMDEV(ENABLED) would make an event message of each quick check", Fix: "ALTER QMGR CMDEV(NODISPLAY)"}, commands, nil
 	}
 	for _, name := range names {
 		if !strings.HasSuffix(name, "*") {
@@ -149,7 +149,7 @@ func (b *ibm) hiddenQueue(ctx context.Context, generic string, isVisible func(st
 
 func (b *ibm) hiddenObstacle(generic, queue string) *PulseObstacle {
 	return &PulseObstacle{
-		Reason: fmt.Sprintf("%s covers %s, which the daemon may not display, so IBM MQ would log each pulse", generic, queue),
+		Reason: fmt.Sprintf("%s covers %s, which the daemon may not display, so IBM MQ would log an error at each quick check", generic, queue),
 		Fix:    b.conn.GrantDisplay(generic),
 	}
 }

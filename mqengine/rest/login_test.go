@@ -97,7 +97,7 @@ func TestForeignHostNameIsRefused(t *testing.T) {
 func TestBadWebConfigs(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"basic_auth_users: {}\n": "nobody can log in", "users: 1\n": "has no key users", "tls_server_config: {cert_file: x}\n": "key",
+		"basic_auth_users: {}\n": "no user can log in", "users: 1\n": "has no key users", "tls_server_config: {cert_file: x}\n": "key",
 	} {
 		file := filepath.Join(t.TempDir(), "web.yaml")
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {

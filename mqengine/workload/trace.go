@@ -206,7 +206,7 @@ func why(step StepName, x *Candidate, v Verdict) string {
 	case step == StepSuspend && !v.Kept:
 		return "suspended, and another is not"
 	case step == StepSuspend && x.Suspended && x.Local:
-		return "suspended, but that does not steer local puts"
+		return "suspended, but that does not affect local puts"
 	case step == StepSuspend && x.Suspended:
 		return "suspended, but so is everyone left"
 	case step == StepSuspend:

@@ -68,7 +68,7 @@ func (a *Assessment) String() string {
 		text += "; max_job pauses, because it has lowered this instance too often"
 	}
 	if a.Failure.IsOn() {
-		text += fmt.Sprintf("; the backout queue %s has gained %s, unlike that of another instance", a.Failure.Queue, wording.Count(a.Failure.Rejects, "message"))
+		text += fmt.Sprintf("; the backout queue %s has gained %s, while that of another instance has not", a.Failure.Queue, wording.Count(a.Failure.Rejects, "message"))
 	}
 	if a.HeldGets.IsOn() {
 		text += fmt.Sprintf("; %s got messages up to %s ago, without a commit", wording.Count(a.HeldGets.Connections, "connection"), formatAge(a.HeldGets.For))

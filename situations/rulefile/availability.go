@@ -85,7 +85,7 @@ func (l *loader) readAvailabilityMove(n *yaml.Node, lever sample.Lever) rule.Act
 func (l *loader) readLever(value *yaml.Node, keys yamlfile.Entries) sample.Verb {
 	n := keys.Get("by")
 	if n == nil {
-		l.Fail(l.At(value), "missing", "write: by: priority\nit never fails a put and needs no peer; put and rank are the other levers",
+		l.Fail(l.At(value), "missing", "write: by: priority\nit never fails a put and needs no peer; the other values are put and rank",
 			"availability has no by")
 		return ""
 	}

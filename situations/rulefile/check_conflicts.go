@@ -57,7 +57,7 @@ func checkLevers(a, b *parsedSituation) {
 		if a != b {
 			subject = "situation " + a.Name
 		}
-		b.doc.Fail(at, "put-and-rank", "use one lever for a queue: rank is weighed before PUT, and a disabled instance of the highest rank stops every put",
+		b.doc.Fail(at, "put-and-rank", "lower a queue by only one attribute: MQ compares CLWLRANK before it checks PUT, and a disabled instance of the highest rank stops every put",
 			"%s sets %s of the same queue, this sets %s", subject, pair[0], pair[1])
 		return
 	}
@@ -189,7 +189,7 @@ func (w *checkBudget) checkMovesFollowLowering(list []*parsedSituation) {
 			return mayConcern && (other.hasErrors || slices.ContainsFunc(other.Actions, mayLower))
 		})
 		s.report(!isLowered, verbPlace(s.doc, s.actionNodes[i]), "redistribute-alone", "write before it: - priority: 0, and add on_clear: revert",
-			"this rule does not lower the instance first, and no message leaves one that is not lowered")
+			"this rule does not lower the instance first, and messages move only off a lowered instance")
 	}
 }
 

@@ -142,7 +142,7 @@ func (w *checkBudget) checkUntil(list []*parsedSituation) {
 			continue
 		}
 		if loop := findUntilCycle(s, byName); loop != "" {
-			s.doc.Fail(at, "loop", "", "until leads back to %s: %s", s.Name, loop)
+			s.doc.Fail(at, "loop", "", "the key until leads back to %s: %s", s.Name, loop)
 			continue
 		}
 		if overlaps := w.situationsOverlap(other, s); !overlaps || !other.Enabled {

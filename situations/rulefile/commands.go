@@ -29,7 +29,7 @@ func (l *loader) readProgram(n *yaml.Node, key string) []string {
 			if hasArguments {
 				program += ", ARGUMENT, ..."
 			}
-			help = "no shell reads it; write: " + key + ": [" + program + "]"
+			help = "the command does not run in a shell; write: " + key + ": [" + program + "]"
 		}
 		l.Fail(l.At(n), "type", help, "%s is a list of a program and its arguments; this is %s", key, l.KindOf(list))
 		return nil

@@ -90,11 +90,11 @@ func isCutByComment(n *yaml.Node) bool {
 func (l *loader) readOnlyIf(n *yaml.Node, lever sample.Lever) *formula.Formula {
 	f := l.readFormula(n, "only_if", lever)
 	if f != nil && len(formula.InfoOf(f).Situations)+len(formula.InfoOf(f).HostRefs) > 0 {
-		l.Fail(l.At(n), "only-one-sample", "write it in the formula", "only_if looks at the attributes of its item, and at nothing else")
+		l.Fail(l.At(n), "only-one-sample", "write it in the formula", "only_if can use only the attributes of its own item")
 		return nil
 	}
 	if f != nil && len(formula.InfoOf(f).HistoryCalls) > 0 {
-		l.Fail(l.At(n), "only-one-sample", "write it in the formula", "only_if looks at one sample; %s needs earlier ones", formula.InfoOf(f).HistoryCalls[0].Name)
+		l.Fail(l.At(n), "only-one-sample", "write it in the formula", "only_if can use only the current sample; %s needs earlier ones", formula.InfoOf(f).HistoryCalls[0].Name)
 		return nil
 	}
 	return f

@@ -58,7 +58,7 @@ func (l *loader) readCalendar(n *yaml.Node, key string, nodes []*yaml.Node, read
 		l.flaw(l.At(n), "never-true", "the last matching entry wins, so write the wider one first", "the exclusions leave no time in %s", key)
 	case c.ExcludesTooEarly():
 		l.Warn(l.At(n), "hours-order", `write the hours first, and their exclusions last: ["08:00-18:00", "!Sat-Sun"]`,
-			"a list that begins with an exclusion starts from always, so its later hours do not limit it")
+			"a list that begins with an exclusion covers all other times, so the hours after the exclusion have no effect")
 	case morning != "":
 		l.Warn(l.At(n), "missed-morning", `for all times outside the office hours, exclude those: "!Mon-Fri 08:00-18:00"`,
 			"%s leaves out %s, because a night belongs to the day on which it begins", key, morning)
@@ -86,7 +86,7 @@ func (l *loader) readWindow(n *yaml.Node, ruleActs bool) (w rule.Window, ok bool
 	}
 	problemsBefore := l.Count()
 	if v := entries.Get("cron"); v == nil {
-		l.Fail(l.At(n), "missing", `write: cron: "0 3 * * 0"`, "a window has no cron, the time when it begins")
+		l.Fail(l.At(n), "missing", `write: cron: "0 3 * * 0"`, "a window needs the key cron, which sets when it begins")
 	} else if text, isScalar := l.Scalar(v, "cron", `write: cron: "0 3 * * 0"`); isScalar {
 		start, err := rule.ParseCron(text, l.loc)
 		switch {
@@ -99,7 +99,7 @@ func (l *loader) readWindow(n *yaml.Node, ruleActs bool) (w rule.Window, ok bool
 		w.Start = start
 	}
 	if v := entries.Get("for"); v == nil {
-		l.Fail(l.At(n), "missing", "write: for: 2h", "a window has no for, its length")
+		l.Fail(l.At(n), "missing", "write: for: 2h", "a window needs the key for, which sets its length")
 	} else {
 		w.For = l.Duration(v, "for")
 		if w.For > maxWindowLength {

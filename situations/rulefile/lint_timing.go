@@ -28,7 +28,7 @@ func (l *loader) lintTimes(s *parsedSituation, entries yamlfile.Entries, setting
 	}
 	if n := entries.Get("for"); n != nil && rule.IsDailyOrRarer(&s.Schedule) && s.For.Duration > 0 && s.For.Duration < 24*time.Hour {
 		l.flaw(l.At(n), "period", "leave out for; or write an interval in sample, and the hours in during",
-			"a cron rule counts only its own times, so %s would open at the next one, a day or more later", s.Name)
+			"a rule with a cron line is sampled only at those times, so %s would open at the next one, a day or more later", s.Name)
 	}
 	for key, hours := range map[string]*rule.Calendar{"during": &s.During, "served": &s.Served} {
 		if !s.hasErrors && !hours.IsNever() && !hours.Fits(&s.Schedule, s.For.Duration) {

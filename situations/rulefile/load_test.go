@@ -48,13 +48,13 @@ func TestLoad_Mistakes(t *testing.T) {
 		{"macros", "version: 3\nmacros: [a]\nsituations: []\n", "2:9: error: macros is a map of names; this is a list [type]"},
 		{"empty until", one("until: {}"), "5:12: error: until has no condition [missing]"},
 		{"until with an unknown situation", one("until: {situation: Nobody}"), "5:24: error: no situation is called Nobody [name]"},
-		{"until itself", one("until: {situation: idle}"), "5:24: error: until leads back to idle: idle until idle [loop]"},
+		{"until itself", one("until: {situation: idle}"), "5:24: error: the key until leads back to idle: idle until idle [loop]"},
 		{"until after zero", one("until: {after: 0s}"), "5:20: error: 0s is no time at all [duration]"},
 		{"recovery with an unknown attribute", one("recovery: IPPROC > 0"), "5:15: error: IPPROC is not an attribute of a queue; did you mean IPPROCS? [unknown-attribute]"},
 		{"recovery that is never true", one("recovery: IPPROCS == 0"), "5:15: error: this is never true while the formula is false, so the situation would never end [constant]"},
 		{"hours in two zones", one("maintenance: [Sat UTC, Sun Asia/Tokyo]"), "5:18: error: Sun Asia/Tokyo is not in the time zone UTC [timezone]"},
-		{"window without start", one("maintenance: [{for: 1h}]"), "5:19: error: a window has no cron, the time when it begins [missing]"},
-		{"window without end", one("maintenance: [{cron: \"0 3 * * *\"}]"), "5:19: error: a window has no for, its length [missing]"},
+		{"window without start", one("maintenance: [{for: 1h}]"), "5:19: error: a window needs the key cron, which sets when it begins [missing]"},
+		{"window without end", one("maintenance: [{cron: \"0 3 * * *\"}]"), "5:19: error: a window needs the key for, which sets its length [missing]"},
 		{"window with a bad cron line", one("maintenance: [{cron: \"61 3 * * *\", for: 1h}]"), "5:26: error: 61 3 * * *: end of range (61) above maximum (59): 61 [cron]"},
 		{"window with an interval", one("maintenance: [{cron: \"@every 5m\", for: 1h}]"), "5:26: error: a window begins at a time of day, not at intervals [cron]"},
 		{"window too long", one("maintenance: [{cron: \"0 3 * * *\", for: 8d}]"), "5:44: error: a window lasts at most 168h [duration]"},
@@ -322,7 +322,7 @@ func TestLoad_Warnings(t *testing.T) {
 		{"always true", ruleHead + "    formula: IPPROCS >= 0\n    severity: minor\n", "5:14: warning: this formula is always true [constant]"},
 		{"never true", ruleHead + "    formula: IPPROCS > 3 and IPPROCS < 2\n    severity: minor\n", "5:14: error: this formula is never true [constant]"},
 		{"true", ruleHead + "    formula: true\n    severity: minor\n", "5:14: warning: this formula is always true [constant]"},
-		{"moving without lowering", ruleHead + "    actions: [{redistribute: true}]\n" + ruleTail, "5:16: error: this rule does not lower the instance first, and no message leaves one that is not lowered [redistribute-alone]"},
+		{"moving without lowering", ruleHead + "    actions: [{redistribute: true}]\n" + ruleTail, "5:16: error: this rule does not lower the instance first, and messages move only off a lowered instance [redistribute-alone]"},
 		{"priority without useq", ruleHead + "    actions: [{priority: 0}]\n" + ruleTail, "5:16: error: applications on this queue manager keep putting to the local instance unless CLWLUSEQ is ANY [useq]"},
 		{"no effect", ruleHead + "    formula: IPPROCS == 0\n", "3:5: warning: situation idle neither acts nor alerts [no-effect]"},
 	}
@@ -472,7 +472,7 @@ func TestLoad_HistoryInOnlyIf_IsRefused(t *testing.T) {
 	t.Parallel()
 	rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(
 		"version: 3\nsituations:\n  - name: S\n    watch: {queue: Q}\n    formula: CURDEPTH > 5\n    actions: [{event: deep, only_if: CHANGE(CURDEPTH) > 0}]\n")})
-	if rs != nil || !strings.Contains(string(yamlfile.FormatText(problems)), "only_if looks at one sample; CHANGE needs earlier ones") {
+	if rs != nil || !strings.Contains(string(yamlfile.FormatText(problems)), "only_if can use only the current sample; CHANGE needs earlier ones") {
 		t.Errorf("only_if: %s", yamlfile.FormatText(problems))
 	}
 }

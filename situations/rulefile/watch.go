@@ -57,7 +57,7 @@ func (l *loader) readWatch(n *yaml.Node) rule.Watch {
 	}
 	if c := entries.Get("cluster"); c != nil {
 		if w.Group != sample.GroupQueue && w.Group != sample.GroupChannel && w.Group != sample.GroupQMgr {
-			l.Fail(l.At(entries.Key("cluster")), "unknown-key", "it belongs to queue, channel and qmgr", "%s is in no cluster", sample.Noun(w.Group))
+			l.Fail(l.At(entries.Key("cluster")), "unknown-key", "use it only with queue, channel or qmgr", "%s is in no cluster", sample.Noun(w.Group))
 		}
 		w.Cluster = l.readNames(c, "cluster", false)
 	}
@@ -141,7 +141,7 @@ func (l *loader) readNonMQWatch(g sample.Group, v *yaml.Node, entries yamlfile.E
 	if g == sample.GroupProcess { // each entry is one item, even if it is a pattern
 		for _, name := range list {
 			if strings.HasPrefix(name, "!") {
-				l.Fail(l.At(v), "name", "", "watch: {process: ...} excludes nothing; each entry is one item, %s too", name)
+				l.Fail(l.At(v), "name", "", "watch: {process: ...} has no exclusions; each entry is one item, even %s", name)
 			}
 		}
 		return rule.LiteralNames(list...)

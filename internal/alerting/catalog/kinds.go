@@ -24,7 +24,7 @@ var (
 
 	Flapping = problem(Kind{
 		Code: "flapping", Level: Shown, Title: "Flapping", Alert: "Flapping",
-		Done: "Custom rules lower it only once the state lasts; availability rules act as usual.",
+		Done: "A custom rule lowers the object only when its condition stays true. An availability rule acts as usual.",
 		Next: "Find out why the state keeps changing.",
 	})
 	LateOnTheWay = problem(Kind{Code: "late-on-the-way", Level: Pages, Title: "Late on a transmission queue", Alert: "MessagesLate", Check: CheckStatus})
@@ -41,7 +41,7 @@ var (
 	})
 	LostMove = problem(Kind{
 		Code: "lost-move", Level: Pages, Title: "Lost connection blocks messages", Alert: "MessagesHeld", Check: CheckStatus,
-		Done: "situationd ends no connection on IBM MQ by itself.",
+		Done: "situationd does not end connections on IBM MQ by itself.",
 	})
 	TooSlow     = problem(slowSamples("too-slow", Pages, "Too slow to protect", "situationd is too slow to protect the queues of $QMGR"))
 	SlowSamples = problem(slowSamples("slow-samples", NeedsYou, "Samples too slow", "The samples of $QMGR are too slow for some rules"))
@@ -69,7 +69,7 @@ var (
 	RepositoryStale = problem(Kind{
 		Code: "repository-stale", Level: NeedsYou, Title: "Repository stale", Alert: "RepositoryStale", Check: CheckStatus,
 		Summary: "$QMGR reaches no full repository",
-		Done:    "situationd still lowers priorities of queues, but other members may not learn of that.",
+		Done:    "situationd still lowers the CLWLPRTY of queues, but other members may not learn of the change.",
 		Next:    "Start a full repository, or the channel to it.",
 	})
 	RulesNotLoaded = problem(Kind{
@@ -81,21 +81,21 @@ var (
 	RulesLeftOut = problem(Kind{
 		Code: "rules-left-out", Level: Pages, Title: "Rules not in force", Alert: "RulesNotLoaded", Check: CheckDaemon,
 		Summary: "situationd runs without some rules of $QMGR",
-		Done:    "situationd runs the files that load, and restores what the other rules had lowered.",
+		Done:    "situationd runs the files that load, and restores the values that the missing rules had lowered.",
 		Next:    "Correct the files; `reload` on its host lists the errors.",
 	})
 	Breaker = problem(Kind{
-		Code: "breaker", Level: NeedsYou, Title: "Too many at once", Check: CheckStatus,
+		Code: "breaker", Level: NeedsYou, Title: "Too many failures at once", Check: CheckStatus,
 		NoAlert: "each waiting action has `ActionBlocked`",
 	})
 	BadRecord = problem(Kind{
 		Code: "bad-record", Level: NeedsYou, Title: "Namelist changed", Alert: "BadRecord", Check: CheckStatus,
 		Done: "situationd has left the value as it is.",
-		Next: "Decide on the value; `lowered` on the host of $QMGR shows the saved values.",
+		Next: "Set the attribute to the value that it should have; `lowered` on the host of $QMGR shows the saved values.",
 	})
 	PeerSilent = problem(Kind{
 		Code: "peer-silent", Level: Shown, Title: "Silent peer", Alert: "PeerSilent", HidesMember: true,
-		Done: "Only its own daemon can lower an instance or move its messages.",
+		Done: "No other daemon can lower that member's instances or move their messages.",
 	})
 
 	Standby         = problem(Kind{Code: "standby", Level: Shown, Title: "Standby"})
@@ -130,9 +130,9 @@ var (
 	})
 	MemoryFull = warning(Kind{
 		Code: "memory-full", Level: NeedsYou, Title: "Memory nearly full", Alert: "MemoryFull", Check: CheckStatus,
-		Summary: "Messages fill their memory on $QMGR",
+		Summary: "The memory for messages is nearly full on $QMGR",
 		Done:    "Readers still get their messages.",
-		Next:    "Start the readers or channels of the queue that holds most on $QMGR, or raise NPMEMORY in its attribute CUSTOM.",
+		Next:    "Start the readers or channels of the queue that uses most memory on $QMGR, or raise NPMEMORY in the queue manager's CUSTOM attribute.",
 	})
 	BackoutQueue = warning(Kind{
 		Code: "backout-queue", Level: NeedsYou, Title: "Messages on a backout queue", Alert: "BackoutQueue", Check: CheckStatus,
@@ -150,8 +150,8 @@ var (
 		NoAlert: "it would not arrive; Prometheus sends `SituationdAlertsNotSent`",
 	})
 	Starved = warning(Kind{
-		Code: "starved", Level: NeedsYou, Title: "Reader loses its traffic", Alert: "Starved", Check: CheckStatus,
-		Summary: "A served instance gets no messages",
+		Code: "starved", Level: NeedsYou, Title: "Reader gets no messages", Alert: "Starved", Check: CheckStatus,
+		Summary: "An instance has a working reader, but gets no messages",
 		Done:    "situationd has left the priority as it is.",
 	})
 	LoweredWhileObserving = warning(Kind{
@@ -162,7 +162,7 @@ var (
 	LoweredByDisabledRule = warning(Kind{
 		Code: "lowered-by-disabled-rule", Level: NeedsYou, Title: "Still lowered", Alert: "StillLowered", Check: CheckStatus,
 		Summary: "A disabled rule has left a value lowered on $QMGR",
-		Done:    "A disabled rule keeps its state.",
+		Done:    "A disabled rule does not restore the values that it has lowered.",
 	})
 	RuleCannotAct = warning(Kind{
 		Code: "rule-cannot-act", Level: NeedsYou, Title: "Rule cannot act", Alert: "RuleCannotAct",
@@ -171,13 +171,13 @@ var (
 	})
 	RuleCannotWork = warning(Kind{
 		Code: "rule-cannot-work", Level: NeedsYou, Title: "Rule cannot work", Alert: "RuleCannotWork",
-		Summary: "A rule on $QMGR cannot do what it says",
+		Summary: "A rule on $QMGR cannot work as it is written",
 		Done:    "situationd still runs the rule as it is written.",
 	})
 	OldDrain = warning(Kind{
 		Code: "old-drain", Level: NeedsYou, Title: "Still drained", Alert: "StillDrained", Check: CheckStatus,
 		Summary: "$QMGR runs, and is still drained",
-		Done:    "Only a person ends a drain.",
+		Done:    "situationd does not end a drain by itself.",
 	})
 )
 
@@ -190,7 +190,7 @@ var (
 	AlertmanagerDown   = warning(Kind{Code: "alertmanager-down", Title: "Alertmanager down", Check: CheckDaemon})
 	ClockDiffers       = warning(Kind{Code: "clock-differs", Title: "Clocks differ"})
 	DiskSlow           = warning(Kind{Code: "disk-slow", Title: "Slow disk", Check: CheckStatus})
-	NoPulse            = warning(Kind{Code: "no-pulse", Title: "No pulse"})
+	NoPulse            = warning(Kind{Code: "no-pulse", Title: "No quick check"})
 	Unreadable         = warning(Kind{Code: "unreadable", Title: "Inquiry failed"})
 	WrongPeer          = warning(Kind{Code: "wrong-peer", Title: "Wrong peer"})
 	RestartNeeded      = warning(Kind{Code: "restart-needed", Title: "Restart needed", Check: CheckDaemon})
@@ -224,7 +224,7 @@ func slowSamples(code string, level Level, title, summary string) Kind {
 	return Kind{
 		Code: code, Level: level, Title: title, Alert: "Blind", Check: CheckDaemon, Summary: summary,
 		Done: "situationd goes on sampling.",
-		Next: "Check the command server of $QMGR and the network to it. Narrow the costly rule, or raise max_wait or sample.",
+		Next: "Check the command server of $QMGR and the network to it. Watch fewer objects with the slowest rule, or raise its max_wait or sample.",
 	}
 }
 

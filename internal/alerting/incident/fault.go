@@ -47,13 +47,13 @@ var faultTable = map[Fault]faultWords{
 	FaultFailing:  {reader: ReaderFailing},
 	FaultUneven: {
 		reader: ReaderSlow, note: "keeps a backlog", summary: "The instance on $M keeps a backlog",
-		problem: "The queue stays deep beside an empty instance, so its readers are slower. Messages with a short expiry are lost before they count as late.",
+		problem: "This instance keeps a backlog while another is empty, so its readers are slower. Messages with a short expiry are lost before they count as late.",
 		step:    "Check the readers of this instance, and keep max_wait below the messages' expiry.",
 	},
 	FaultOverlooked: {note: "messages wait too long", summary: "Messages wait too long on $M"},
 	FaultDoubtful: {
 		reader: ReaderUnconfirmed, summary: "The instance on $M may have lost its reader",
-		problem: "A recent sample showed no reader. Whether one polls or has ended is not known yet.",
+		problem: "A recent sample showed no reader. It is not yet known whether the reader has ended, or only polls.",
 	},
 	FaultOver: {reader: ReaderOver, summary: "An action has not finished on $M", problem: "The problem is over, but an action has not finished."},
 	FaultRecovering: {

@@ -94,7 +94,7 @@ func briefLateness(s *Symptom) string {
 	case s.BackedOut > 0:
 		return "Backed-out messages remain, and are not late yet."
 	case s.Reader == ReaderStalled:
-		return "No waiting message is late yet; the reader may hold others."
+		return "No waiting message is late yet; the reader may have uncommitted ones."
 	}
 	return "These queues have no late message."
 }

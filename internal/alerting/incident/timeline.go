@@ -62,9 +62,9 @@ func describeDiversion(list symptoms) string {
 	}
 	which := ""
 	if len(diverted) < len(list) {
-		which = named(diverted.items()) + " "
+		which = "for " + named(diverted.items()) + " "
 	}
-	text := "Diverted " + which + "to " + wording.Series(namesIn(targets))
+	text := "New messages " + which + "go to " + wording.Series(namesIn(targets))
 	if diverted.has(func(s *Symptom) bool { return s.Bound }) {
 		text += ", except bound senders"
 	}

@@ -50,19 +50,19 @@ func TestTracker(t *testing.T) {
 	open := Symptom{Kind: KindRule, Rule: "R", QMgr: "QM2", Item: "A"}
 	blind := open
 	blind.Reader = ReaderUnmeasured
-	const began = "12:00:00 QM2 No reader for A. Diverted to QM9."
+	const began = "12:00:00 QM2 No reader for A. New messages go to QM9."
 	for name, c := range map[string]struct {
 		play func(*story)
 		want []string
 	}{
 		"news is collected": {func(s *story) { s.play(4, a); s.play(20, a, b) }, []string{
-			"12:00:00 QM2 No readers for A and B. Diverted to QM9.", "12:00:24 QM2 Readers back after 24s. No message late.",
+			"12:00:00 QM2 No readers for A and B. New messages go to QM9.", "12:00:24 QM2 Readers back after 24s. No message late.",
 		}},
 		"queues fail one after the other": {func(s *story) { s.play(8, a); s.play(8, a, b); s.play(20, a, b, deadReader("QM2", "C")) }, []string{
-			"12:00:00 QM2 No readers for 3 queues. Diverted to QM9.", "12:00:36 QM2 Readers back after 36s. No message late.",
+			"12:00:00 QM2 No readers for 3 queues. New messages go to QM9.", "12:00:36 QM2 Readers back after 36s. No message late.",
 		}},
 		"it spreads": {func(s *story) { s.play(20, a); s.play(20, a, b) }, []string{
-			began, "12:00:20 QM2 Also: No reader for B. Diverted to QM9.", "12:00:40 QM2 Readers back after 40s. No message late.",
+			began, "12:00:20 QM2 Also: No reader for B. New messages go to QM9.", "12:00:40 QM2 Readers back after 40s. No message late.",
 		}},
 		"late for one sample": {func(s *story) { s.play(2, a); s.play(2, late) }, []string{
 			began, "12:00:02 QM2 Messages late on A.", "12:00:04 QM2 Reader back. Longest wait 1m15s.",
@@ -74,7 +74,7 @@ func TestTracker(t *testing.T) {
 			began, "12:00:30 QM2 Reader back after 30s. Moved 10 messages; none late.",
 		}},
 		"an onset before the last end": {func(s *story) { s.play(4, a); s.play(20); s.play(4, a); s.view.IsCurrent = false }, []string{
-			began, "12:00:04 QM2 Reader back after 4s. No message late.", "12:00:04 QM2 No reader for A. Diverted to QM9.",
+			began, "12:00:04 QM2 Reader back after 4s. No message late.", "12:00:04 QM2 No reader for A. New messages go to QM9.",
 		}},
 		"a restart": {func(s *story) { s.play(4, late); s.restart(); s.play(20, late) }, []string{
 			began, "12:00:00 QM2 Messages late on A.", "12:00:24 QM2 Reader back. Longest wait at least 1m15s.",

@@ -208,7 +208,7 @@ func findingAlerts(j *Judgement) (out []notify.Alert) {
 // addSteps annotates an alert with the daemon's actions and the next step. The item is nil if it has just
 // become normal.
 func (j *Judgement) addSteps(alert *notify.Alert, it *Item) {
-	done, next := "situationd has no action under way.", "Look at "+cmdline.For(j.QMgr, "status")+" on its host."
+	done, next := "situationd is running no action.", "Run "+cmdline.For(j.QMgr, "status")+" on its host."
 	if it != nil {
 		done, next = j.Response(it).String(), j.Remedy(it).String()
 	}

@@ -26,9 +26,9 @@ func anyRuleGoesOn(j *Judgement) bool {
 // effectOfNoAnswer describes which rules rest while the queue manager does not answer.
 func effectOfNoAnswer(j *Judgement) string {
 	if anyRuleGoesOn(j) {
-		return "only the rules on its status, processes, probes and the host go on"
+		return "only rules about its status, processes, probes and the host are evaluated"
 	}
-	return "nothing is decided"
+	return "no rule is evaluated"
 }
 
 // describeStaleData names the data that is out of date while the queue manager does not answer.

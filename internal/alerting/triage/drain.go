@@ -26,7 +26,7 @@ func WhyRunLeft(job *actions.Job) string {
 	if obstacle := runObstacle(job); obstacle != nil {
 		return obstacle.why.Clause()
 	}
-	return cmp.Or(job.Reason, "the last run moved none of them")
+	return cmp.Or(job.Reason, "the last attempt moved none of them")
 }
 
 // drainExcuses reports whether an item only shows that readers are missing on a drained queue manager. Late or

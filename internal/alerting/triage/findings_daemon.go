@@ -16,10 +16,10 @@ func (f *finder) checkSampling() {
 	case len(slow) > 0: // see checkSlowSpell
 	case f.SampleIsLate() && f.DiskHangs: // see checkFiles
 	case f.sampleWaitsForDisk():
-		found := f.add(catalog.SampleOverdue, Plain("The daemon waits for a write to its disk, so nothing is decided."))
+		found := f.add(catalog.SampleOverdue, Plain("The daemon waits for a write to its disk, so no rule is evaluated."))
 		found.next = Text{Plain("Check the disk of " + f.QMgr + "'s daemon.")}
 	case f.SampleIsLate():
-		f.add(catalog.SampleOverdue, Plain(f.QMgr+" has not answered since "+wording.Time(f.Runner.SampledAt)+", so nothing is decided."))
+		f.add(catalog.SampleOverdue, Plain(f.QMgr+" has not answered since "+wording.Time(f.Runner.SampledAt)+", so no rule is evaluated."))
 	case f.Runner.SampleErr != "" && !f.stoppedAfterDrain():
 		effect := effectOfNoAnswer(f.Judgement)
 		found := f.add(catalog.NoAnswer, Plain(f.QMgr+" cannot be sampled, so "+effect+": "), Name(f.Runner.SampleErr), Plain("."))
@@ -53,7 +53,7 @@ func (f *finder) checkFiles() {
 		found := f.add(catalog.RulesLeftOut, Name(detail), Plain("."))
 		f.alert(found, occasion{since: f.ReloadSince, detail: detail})
 	default:
-		found := f.add(catalog.RulesNotLoaded, Plain("The last reload failed, and the rules before it stay in force: "), Name(f.Reload), Plain("."))
+		found := f.add(catalog.RulesNotLoaded, Plain("The last reload failed, so the previous rules stay in force: "), Name(f.Reload), Plain("."))
 		f.alert(found, occasion{since: f.ReloadSince, detail: f.Reload})
 	}
 	if fault := Sentence(f.Storage.Text); fault != "" {
@@ -77,7 +77,7 @@ func (f *finder) checkRepository() {
 		return
 	}
 	cause, remedy := f.repositoryCause()
-	effect := "It still routes messages by its last known data. Until a repository is back, situationd lowers only priorities of queues." + cause
+	effect := "It still routes messages by its last known data. Until a repository is back, situationd lowers no attribute except a queue's CLWLPRTY." + cause
 	found := f.add(catalog.RepositoryStale, Plain(f.QMgr+" reaches no full repository. "+effect))
 	if remedy != nil {
 		found.next = remedy
@@ -120,7 +120,7 @@ func (f *finder) checkRestraints() {
 	}
 	for _, t := range f.Tripped {
 		share := wording.Number(t.Opened) + " of " + wording.Number(t.Items)
-		found := f.add(catalog.Breaker, Link(t.Situation, SituationPath(t.Situation)), Plain(" opened for "+share+" objects within one interval. Its actions wait for a person."))
+		found := f.add(catalog.Breaker, Link(t.Situation, SituationPath(t.Situation)), Plain(" opened for "+share+" objects within one interval. Its actions are blocked until you release them."))
 		found.next = Text{Code(cmdline.For(f.QMgr, "release", "--situation", t.Situation)), Plain(cmdline.OnHostOf(f.QMgr) + " continues them.")}
 	}
 }

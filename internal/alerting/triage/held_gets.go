@@ -16,13 +16,13 @@ func (it *Item) hasHeldGets() bool { return it.Service.Held.IsOn() && !it.observ
 
 func describeHeldGets(it *Item) hiddenFault {
 	held := it.Service.Held
-	holders := wording.NumberOf(held.Connections, "connection") + wording.Agree(held.Connections, " holds", " hold")
+	holders := wording.NumberOf(held.Connections, "connection") + wording.Agree(held.Connections, " has", " have")
 	cause, remedy := explainHeldGets(it)
 	return hiddenFault{
-		note:    "readers hold messages",
-		summary: "Readers of " + notify.Place(it.Key) + " hold messages without a commit",
+		note:    "readers have uncommitted messages",
+		summary: "Readers of " + notify.Place(it.Key) + " have uncommitted messages",
 		problem: Text{Plain(
-			holders + " messages without a commit, the oldest for " + yamlfile.FormatDuration(held.For.Round(time.Second)) + ". " + cause,
+			holders + " had uncommitted messages for up to " + yamlfile.FormatDuration(held.For.Round(time.Second)) + ". " + cause,
 		)},
 		response: incident.InHand,
 		remedy:   remedy,
@@ -32,7 +32,7 @@ func describeHeldGets(it *Item) hiddenFault {
 // explainHeldGets suspects a client's host only for an IBM MQ client, and only if the other instances have not stalled too.
 func explainHeldGets(it *Item) (cause string, remedy Text) {
 	held := it.Service.Held
-	stop := Text{Code(cmdline.For(it.Key.QMgr, "stop-connection", it.Key.Queue)), Plain(cmdline.OnHostOf(it.Key.QMgr) + " lists its connections. Only with --yes does it end any, which frees the messages.")}
+	stop := Text{Code(cmdline.For(it.Key.QMgr, "stop-connection", it.Key.Queue)), Plain(cmdline.OnHostOf(it.Key.QMgr) + " lists its connections. With --yes it ends them, which frees the messages.")}
 	switch {
 	case surveyOthers(it.Row).areAllStalled():
 		return "The readers of the other instances have stalled too.", Text{Plain(incident.SharedCauseStep)}
@@ -44,10 +44,10 @@ func explainHeldGets(it *Item) (cause string, remedy Text) {
 		check := Text{Plain("Find out what the application on "), Name(held.Host), Plain(" waits for, or restart it. ")}
 		return "The application hangs, or has a long job.", append(check, stop...)
 	}
-	cause = "A long job looks the same as a dead client host."
+	cause = "The reader has a long job, or the client's host is dead."
 	if held.AreLate() {
 		cause = "No reader has committed since, and this queue's jobs are far shorter, so the client's host may be dead."
 	}
 	check := Text{Plain("Check the client's host first: "), Name(held.Host), Plain(". If it is up, find out what the application waits for. If it is dead, ")}
-	return cause, slices.Concat(check, stop, Text{Plain(" A lower HBINT on the client's channel ends them sooner next time.")})
+	return cause, slices.Concat(check, stop, Text{Plain(" With a lower HBINT on the client's channel, MQ ends such connections sooner.")})
 }

@@ -163,7 +163,7 @@ func TestJudge_WhyMessagesStay(t *testing.T) {
 		{"the last run emptied the queue", moves, changes{afterRun(redistribute.Empty, journal.Left{})}, ""},
 		{"the last run left some", moves, changes{afterRun(redistribute.Left, journal.Left{BackedOut: 5})}, "the last run left 5 behind"},
 		{"the last run was stopped", moves, changes{afterRun(redistribute.Cancelled, journal.Left{})}, "their move was stopped"},
-		{"the last run failed", moves, changes{afterRun(redistribute.Failed, journal.Left{})}, "the last run moved none of them"},
+		{"the last run failed", moves, changes{afterRun(redistribute.Failed, journal.Left{})}, "the last attempt moved none of them"},
 		{"a run of an earlier outage", moves, changes{afterRun(redistribute.Failed, journal.Left{}), openFor(0)}, ""},
 		{"the move is too slow", moves, changes{waited(61 * time.Second)}, "can move only as fast as other instances take them"},
 	} {

@@ -51,7 +51,7 @@ func (f *finder) checkLostMoves() {
 	for _, queue := range slices.Sorted(maps.Keys(byQueue)) {
 		lost := byQueue[queue]
 		items := f.Find(func(it *Item) bool { return it.mayAlert(f.Observe) && !it.IsCustom() && it.Row.Base == queue })
-		effect := "holds messages of " + queue + " on " + f.QMgr + ", which no reader can get."
+		effect := "has uncommitted messages of " + queue + " on " + f.QMgr + ", which no reader can get."
 		if !slices.ContainsFunc(lost, func(m LostMove) bool { return m.HoldsMessages }) {
 			if !slices.ContainsFunc(items, func(it *Item) bool { return it.Late }) {
 				continue

@@ -102,7 +102,7 @@ const longWait = "Long wait"
 
 func describeOverlookedWait(it *Item) Text {
 	wait := "A message has waited " + yamlfile.FormatDuration(it.overlookedWait)
-	return Text{Plain(wait + ". Only a formula protects the queue, and "), Name(it.Key.Situation), Plain(" is not open.")}
+	return Text{Plain(wait + ". Only a custom rule protects the queue, and "), Name(it.Key.Situation), Plain(" is not open.")}
 }
 
 // overlookedWaitAdvice names the rule to change first, because protect refuses a queue that a formula covers.

@@ -98,7 +98,7 @@ func describeWait(wait, maxWait time.Duration) string {
 func (j *Judgement) describeCondition(it *Item) Text {
 	reader := DescribeLastReader(j.LastReaderOf(it.Key.Queue))
 	if reader == nil && it.HasNoReader() && it.Messages == 0 {
-		reader = Text{Plain(" No sample has shown a reader; one that polls would show only when messages arrive.")}
+		reader = Text{Plain(" No sample has shown a reader. A reader that polls is noticed only when messages arrive.")}
 	}
 	problem := Text{Plain(cmp.Or(it.fault.Problem(j.QMgr), Sentence(it.Reason)))}
 	switch it.fault {

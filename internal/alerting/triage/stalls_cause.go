@@ -79,7 +79,7 @@ func (s *Stall) causeRemedy(qmgr string) Text {
 	case e.Reason == mqi.MQRC_MSG_TOO_BIG_FOR_Q:
 		return Text{Plain("Raise MAXMSGL of the message's queue on " + member + ".")}
 	case e.Reason == mqi.MQRC_Q_SPACE_NOT_AVAILABLE:
-		return Text{Plain("Free space on the disk of " + member + ". If that has room, raise MAXFSIZE of the message's queue.")}
+		return Text{Plain("Free space on the disk of " + member + ". If the disk has room, raise MAXFSIZE of the message's queue.")}
 	case e.Reason == mqi.MQRC_Q_FULL:
 		return Text{Plain("Start or add readers for the full queue on " + member + ", or raise its MAXDEPTH. Afterwards, retry any dead letters there.")}
 	case e.Reason != mqi.MQRC_NONE:

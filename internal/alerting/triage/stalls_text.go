@@ -60,7 +60,7 @@ func (s *Stall) worstFinding() string {
 	}
 	if s.HasOldGap {
 		return "Messages may have waited " + wording.Duration(s.at.Sub(s.GapSince)) + " " + s.place() +
-			". It is unknown whether a protected queue's are among them: " + gapReason(s.Gap) + "."
+			". It is unknown whether any of them are for a protected queue: " + gapReason(s.Gap) + "."
 	}
 	if len(s.Others) == 0 {
 		return "Messages wait " + s.place() + "."

@@ -75,7 +75,7 @@ func (o moveOutlook) obstacle() *stranding {
 	if out == nil && o.it.Late && o.it.Phase == situations.Open {
 		out = strandedBy(incident.SlowMove)
 		if env, _ := EnvOf(o.it.Row); env.IPPROCS > 0 { // MSGAGE includes a message that the reader has got under syncpoint
-			out.why.Detail = "the reader may hold the oldest one"
+			out.why.Detail = "the reader may be working on the oldest one"
 		}
 	}
 	return out
@@ -111,7 +111,7 @@ func (o moveOutlook) obstacleToMove() *stranding {
 	case it.Service.OnTrial && !it.Late:
 		return nil
 	case env.IPPROCS > 0 && job != nil && job.State == actions.RunReader:
-		return strandedFor(cmp.Or(job.Reason, "the last run could not get them from behind the reader"))
+		return strandedFor(cmp.Or(job.Reason, "the last move could not get them while the reader had the queue open"))
 	case it.Row.InstancesKnown && decide.ReadyElsewhere(*it.Row, decide.LeverOf(mover.Rule.Actions, j.V6)) == 0:
 		return strandedBy(incident.NoTarget)
 	case mover.Overruled && (job == nil || runObstacle(job) == nil):
@@ -193,7 +193,7 @@ func runObstacle(job *actions.Job) *stranding {
 	case actions.RunRefused, actions.RunNoTarget, actions.RunFailed, actions.RunWaiting, actions.RunMoving:
 	}
 	if job.Reason == "" {
-		return strandedFor("the last run moved none of them")
+		return strandedFor("the last attempt moved none of them")
 	}
 	return strandedFor(job.Reason)
 }

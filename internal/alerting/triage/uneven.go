@@ -24,5 +24,5 @@ func unevenAlerts(j *Judgement) (out []notify.Alert) {
 }
 
 func describeUneven(it *Item) string {
-	return notify.Place(it.Key) + " stays deep beside an empty instance"
+	return notify.Place(it.Key) + " keeps a backlog while another instance is empty"
 }

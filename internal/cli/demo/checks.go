@@ -116,7 +116,7 @@ func (s *scenario) checkActions(ctx context.Context, o *outage) error {
 		case t.moved == 0:
 			return failedCheckf("at least one stranded request is moved from %s on %s", q.name, deadQM)
 		case once && !t.actedOnce(s.spedUp):
-			return failedCheckf("the rule for %s acts once for the outage; it diverted %s and restored %s",
+			return failedCheckf("the rule for %s acts once for the outage; it lowered %s and restored %s",
 				q.name, wording.Count(t.lowered, "time"), wording.Count(t.restored, "time"))
 		case t.resumed > 0:
 			exception = ", apart from tests of the reader and safety restores"

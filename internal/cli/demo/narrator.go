@@ -116,7 +116,7 @@ func alterWords(q *playedQueue, e *journal.Entry) string {
 	case q.isRestoredBy(e):
 		return "restores: " + command + inBrackets(e.Reason)
 	case e.Action == q.action:
-		return "diverts: " + command
+		return "lowers: " + command
 	}
 	return "runs " + command
 }

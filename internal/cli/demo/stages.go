@@ -173,7 +173,7 @@ func (s *scenario) awaitLowered(ctx context.Context, o *outage) error {
 		}
 		s.printDetail("seen", putterQM, "sees %s %s on %s, %s on %s, %.1fs after the reader died", q.name, lowered, deadQM, normal, servedQM, time.Since(o.diedAt).Seconds())
 	}
-	s.printDetail("lowered", deadQM, "situationd steers new requests to %s", servedQM)
+	s.printDetail("lowered", deadQM, "situationd sends new requests to %s", servedQM)
 	return nil
 }
 
@@ -181,6 +181,6 @@ func (s *scenario) awaitRestored(ctx context.Context, _ *outage) error {
 	if err := s.awaitNormal(ctx); err != nil {
 		return err
 	}
-	s.printDetail("restored", deadQM, "situationd steers requests to both readers again")
+	s.printDetail("restored", deadQM, "situationd sends requests to both readers again")
 	return nil
 }

@@ -33,7 +33,7 @@ func (r *reader) checkForAMQP() {
 }
 
 func (r *reader) failForNoLogin() {
-	r.Fail(r.At(nil), "missing", helpUsers, "the file has neither users nor verified client certificates, so nobody can log in")
+	r.Fail(r.At(nil), "missing", helpUsers, "the file has neither users nor verified client certificates, so no user can log in")
 }
 
 // withoutRevoked returns s without the kinds of login that next has dropped. An AMQP or REST port always needs a login, so

@@ -311,7 +311,7 @@ func (l *Lease) lock(ctx context.Context) error {
 	case err != nil && (errors.Is(err, actions.ErrUnavailable) || ctx.Err() != nil):
 		return err
 	case err != nil:
-		l.opt.Logger.Debug("cannot use the lock; the entry alone is the lease", "error", err)
+		l.opt.Logger.Debug("cannot use the lock queue; only the namelist keeps a second daemon from acting", "error", err)
 		result = lockMissing
 	case !supported:
 		result = lockMissing

@@ -21,7 +21,7 @@ var engineSteps = []string{
 	"uncommitted puts", "a browse", "an expired message", "a reader that waits", "a second daemon is locked out",
 	"senders avoid priority 0", "an open handle follows the lowering", "bound opens take turns", "moving beside a reader",
 	"a message in hand", "the weight of QTIME", "MONQ under an open reader", "a published priority", "suspending and resuming",
-	"local puts while suspended", "the cost of the pulse", "a killed reader", "the authority for SUSPEND", "the time of a command",
+	"local puts while suspended", "the cost of the quick check", "a killed reader", "the authority for SUSPEND", "the time of a command",
 }
 
 // testCluster is a cluster of two embedded queue managers, with a fake daemon for QM2. quirk names the one
@@ -236,8 +236,8 @@ func TestRun_QueueManagerBreaksAnAssumption_StepFails(t *testing.T) {
 		{"MONQ under an open reader", "LGETTIME needs a new open", "LGETTIME ignores the gets"},
 		{"suspending and resuming", "senders ignore a suspension", "not avoided: 0 of 10"},
 		{"local puts while suspended", "a suspension steers local puts", "not local with CLWLUSEQ(ANY): 0 of 10"},
-		{"local puts while suspended", "a suspension pins local puts", "not steered by CLWLPRTY(0): 0 of 10"},
-		{"the cost of the pulse", "slow pulse", "takes 300ms; above 250ms"},
+		{"local puts while suspended", "a suspension pins local puts", "not sent elsewhere by CLWLPRTY(0): 0 of 10"},
+		{"the cost of the quick check", "slow pulse", "takes 300ms; above 250ms"},
 		{"bound opens take turns", "same binding", "200 bound opens"},
 		{"moving beside a reader", "no second reader", "0 of 3 messages arrived MQRC_OBJECT_IN_USE"},
 	} {
@@ -259,7 +259,7 @@ func TestRun_IgnoreSpeed_PassesSlowStepsWithTheirFindings(t *testing.T) {
 	t.Parallel()
 	withDelayedCluster(t, slowestChange+time.Second, "slow pulse", func(t *testing.T, s *testCluster) {
 		s.ignoreSpeed = true
-		steps := s.run(t.Context(), "a published priority", "suspending and resuming", "the cost of the pulse")
+		steps := s.run(t.Context(), "a published priority", "suspending and resuming", "the cost of the quick check")
 		wantStep(t, steps[1], Passed, "but the daemon waits only 10s (--ignore-speed)")
 		wantStep(t, steps[2], Passed, "but the daemon waits only 10s (--ignore-speed); a sender on QM3 avoided QM2")
 		wantStep(t, steps[3], Passed, "takes 300ms; above 250ms its pauses are too long (--ignore-speed)")

@@ -28,7 +28,7 @@ func (r handles) waitingReader(ctx context.Context) (string, error) {
 			_, err := conn.Get(ctx, h, mqi.MD{}, mqi.GMO{Options: mqi.MQGMO_WAIT | mqi.MQGMO_SYNCPOINT, WaitInterval: int32(r.Patience.Milliseconds()), MaxLength: -1})
 			got <- err
 		}()
-		idle, err = r.awaitState(ctx, "ACTIVE", "a reader in an MQGET", "leftovers would raise a critical alert")
+		idle, err = r.awaitState(ctx, "ACTIVE", "a reader in an MQGET", "unselected messages would raise a critical alert")
 		woken := withConn(ctx, r.Site, func(other local.Conn) error { return put(ctx, other, statusQueue, persistent("awaited")) })
 		if err := errors.Join(err, woken, <-got); err != nil {
 			return err

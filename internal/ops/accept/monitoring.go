@@ -174,7 +174,7 @@ const timedPulses = 9
 // pulseCost measures the inquiry that the daemon sends every second, for all test queues.
 func (r monitoring) pulseCost(ctx context.Context) (string, error) {
 	if !r.Pulses {
-		return "", skip("this way to connect has no pulse")
+		return "", skip("this kind of connection has no quick check")
 	}
 	pulses := make([]Pulse, timedPulses)
 	for i := range pulses {
@@ -185,7 +185,7 @@ func (r monitoring) pulseCost(ctx context.Context) (string, error) {
 	}
 	slices.SortFunc(pulses, func(a, b Pulse) int { return cmp.Compare(a.Took, b.Took) })
 	median := pulses[timedPulses/2]
-	text := fmt.Sprintf("a pulse that finds %s without a reader takes %s", wording.Count(median.Unread, "queue"), median.Took.Round(100*time.Microsecond))
+	text := fmt.Sprintf("a quick check that finds %s without a reader takes %s", wording.Count(median.Unread, "queue"), median.Took.Round(100*time.Microsecond))
 	if median.Took > median.Limit {
 		return r.tooSlow(fmt.Sprintf("%s; above %s its pauses are too long", text, median.Limit.Round(10*time.Millisecond)))
 	}

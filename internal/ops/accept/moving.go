@@ -37,7 +37,7 @@ var kinds = []kind{
 func (r *run) canMove() error {
 	switch {
 	case !r.Moves:
-		return skip("this way to connect moves no messages")
+		return skip("this kind of connection moves no messages")
 	case r.Other == nil:
 		return skip("name the configuration file of another queue manager in the cluster with --other FILE")
 	case r.Site.Connect == nil || r.Other.Connect == nil:
@@ -327,7 +327,7 @@ const many = 500
 // killed kills the daemon's helper during a move, and checks that no message is lost or duplicated.
 func (r *run) killed(ctx context.Context) (string, error) {
 	if !r.Helper {
-		return "", skip("this way to connect has no helper")
+		return "", skip("this kind of connection has no helper")
 	}
 	p, end, err := r.connect(ctx)
 	if err != nil {

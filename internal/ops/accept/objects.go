@@ -111,7 +111,7 @@ func (o object) purge(ctx context.Context) error {
 	case err != nil || row["CURDEPTH"] == "0":
 		return err
 	case o.site.Connect == nil:
-		return fmt.Errorf("%s on %s is open and has messages, which this way to connect cannot get; end the program or channel that has it open", o.name, o.site.Name)
+		return fmt.Errorf("%s on %s is open and has messages, which this kind of connection cannot get; end the program or channel that has it open", o.name, o.site.Name)
 	}
 	err = withConn(ctx, o.site, func(conn local.Conn) error {
 		_, err := takeAll(ctx, conn, o.name)

@@ -31,9 +31,9 @@ var checks = []check{
 	{"a browse", (*run).browsing, "finding a dead or hanging reader on a queue that a monitor or the daemon browses"},
 	{"an expired message", (*run).expiry, "finding a dead or hanging reader on a queue whose messages expire, and restoring its instance"},
 	{"a reader that waits", of(handles.waitingReader), "to_idle, which must tell an idle reader from a working one, " +
-		"and the alert MessagesLate, which tells leftovers on a quiet queue from a hanging reader by HSTATE"},
+		"and the alert MessagesLate, which uses HSTATE to distinguish unselected messages from a reader that hangs"},
 	{"a message in hand", of(monitoring.messageInHand), "finding a reader that backs out the same message again and again, while the queue looks empty"},
-	{"the weight of QTIME", of(monitoring.queueTimeWeight), "telling leftovers from a backlog: the daemon could take a reader that is behind for one that skips messages"},
+	{"the weight of QTIME", of(monitoring.queueTimeWeight), "distinguishing unselected messages from a backlog: the daemon could take a reader that is behind for one that skips messages"},
 	{"MONQ under an open reader", of(monitoring.underReader), "protect, which turns MONQ on: restart the readers afterwards, or a reader that hangs goes unnoticed"},
 	{"a killed reader", of(handles.killedReader), "finding a dead reader within seconds: until its handle is gone, it looks like a reader that hangs"},
 	{"failing commands", (*run).failingCommands, "every action: the daemon must tell a refused command from a success and from a lost connection"},
@@ -60,6 +60,6 @@ var checks = []check{
 	{"moving behind an alias", (*run).movingAlias, "redistribute: {address: true}"},
 	{"a killed helper", (*run).killed, "the promise that a move loses and doubles no message"},
 	{"many queues", (*run).manyQueues, "rules that watch this many queues"},
-	{"the cost of the pulse", of(monitoring.pulseCost), "finding a dead reader within seconds; the samples still find it"},
+	{"the cost of the quick check", of(monitoring.pulseCost), "finding a dead reader within seconds; the samples still find it"},
 	{"the time of a command", of(monitoring.commandTime), "the time to lower and restore queues, above all if many fail together"},
 }

@@ -127,7 +127,7 @@ type skip string
 
 func (s skip) Error() string { return string(s) }
 
-const errNoMessages = skip("this way to connect cannot get a message")
+const errNoMessages = skip("this kind of connection cannot get a message")
 
 type run struct {
 	Options

@@ -143,7 +143,7 @@ func (r *run) reading(ctx context.Context) (string, error) {
 		if q, _ := r.Daemon.Queue(lowerQueue); q.Depth != 0 || q.Readers != 0 {
 			return "", fmt.Errorf("the daemon sees %s of an empty queue", depthAndReaders(q.Depth, q.Readers))
 		}
-		return "no messages and no readers; this way to connect cannot put any", nil
+		return "no messages and no readers; this kind of connection cannot put any", nil
 	}
 	conn, err := r.Site.Connect(ctx)
 	if err != nil {

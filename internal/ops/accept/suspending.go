@@ -34,7 +34,7 @@ func membershipCommand(verb, cluster string) string {
 // clusterToLeave returns the cluster in which the test may suspend the queue manager, or the reason to skip.
 func (r suspender) clusterToLeave(ctx context.Context) (string, error) {
 	if !r.Suspend {
-		return "", skip("allow it with --suspend, which also steers other messages away from " + r.Site.Name)
+		return "", skip("allow it with --suspend, which also keeps other messages away from " + r.Site.Name)
 	}
 	if r.suspension != nil {
 		return "", skip(r.Site.Name + " could not be resumed after an earlier step")
@@ -190,7 +190,7 @@ func (r suspender) localPutsWhileSuspended(ctx context.Context) (string, error) 
 				return err
 			}
 		}
-		return r.whileLowered(ctx, func() error { return goesTo(r.Other, "steered by CLWLPRTY(0)") })
+		return r.whileLowered(ctx, func() error { return goesTo(r.Other, "sent elsewhere by CLWLPRTY(0)") })
 	})
 	return "they stay on " + r.Site.Name + " with CLWLUSEQ(LOCAL) and ANY, and leave it at CLWLPRTY(0)", err
 }

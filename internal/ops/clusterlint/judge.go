@@ -72,10 +72,10 @@ func (r *Report) repositories(c *cluster) {
 		f.Consequence = "no member learns of new queues or of changes; ALTER QMGR REPOS(" + mqsc.Quote(c.name) + ") makes a queue manager one"
 	case len(full) == 1:
 		f.Reason = f.Object + " is the only full repository"
-		f.Consequence = "while it is down, no member learns of new queues or of changes, and the watchdog lowers nothing; make a second one"
+		f.Consequence = "while it is down, no member learns of new queues or of changes, and situationd lowers only the CLWLPRTY of queues; define a second full repository"
 	case len(full) > 2:
 		f.Reason = fmt.Sprintf("%d queue managers are full repositories: %s", len(full), f.Object)
-		f.Consequence = "a member sends its changes to two of them; the others depend on these two, and each more can keep an outdated view"
+		f.Consequence = "a member sends its changes to only two of them, so each further repository depends on those two, and can be out of date"
 	}
 	if f.Reason != "" {
 		r.add(f)
@@ -101,7 +101,7 @@ func (r *Report) repositories(c *cluster) {
 			r.add(Finding{
 				Severity: Warning, Check: "repository-with-queues", Cluster: c.name, QMgr: m.name, Object: named(hosted),
 				Reason:      "the full repository hosts queues of applications: " + named(hosted),
-				Consequence: "their load delays what the whole cluster learns, and the repository cannot be stopped without them",
+				Consequence: "their load delays the updates of the whole cluster, and stopping the repository stops these queues too",
 			})
 		}
 	}
@@ -193,7 +193,7 @@ func (r *Report) duplicateQMIDs(c *cluster) {
 			r.add(Finding{
 				Severity: Error, Check: "two-qmids", Cluster: c.name, QMgr: a.name, Object: a.name,
 				Reason:      fmt.Sprintf("the cluster knows %s by two QMIDs, %s and %s", a.name, a.qmid, b.qmid),
-				Consequence: "messages also go to the one that is gone; at a full repository, RESET CLUSTER with ACTION(FORCEREMOVE) and its QMID removes it",
+				Consequence: "messages also go to the QMID that no longer exists; at a full repository, RESET CLUSTER with ACTION(FORCEREMOVE) and its QMID removes it",
 			})
 		}
 	}
@@ -298,7 +298,7 @@ func (r *Report) binding(c *cluster) {
 	r.add(Finding{
 		Severity: Warning, Check: "bind-on-open", Cluster: c.name, Object: named(open),
 		Reason: "DEFBIND(OPEN) on " + named(open),
-		Consequence: "a program that keeps the queue open goes on sending to one instance, also when nobody reads it, and these messages cannot be moved; " +
-			"DEFBIND(NOTFIXED) lets each go where it is read, but not in order",
+		Consequence: "a program that keeps the queue open goes on sending to one instance, even if it has no reader, and these messages cannot be moved; " +
+			"with DEFBIND(NOTFIXED) each message can go to an instance with a reader, but their order is not kept",
 	})
 }

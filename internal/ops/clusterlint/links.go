@@ -25,7 +25,7 @@ func (r *Report) links(c *cluster) {
 			r.add(Finding{
 				Severity: Warning, Check: "no-cluster-sender", Cluster: c.name, QMgr: m.name, Object: m.name,
 				Reason:      "no CLUSSDR leads to a full repository",
-				Consequence: "the member cannot join, or return after REFRESH CLUSTER or a long absence; define one to " + c.where(isFull)[0].name,
+				Consequence: "the member cannot join the cluster, or rejoin it after REFRESH CLUSTER or a long absence; define a CLUSSDR to " + c.where(isFull)[0].name,
 			})
 		}
 	}
@@ -134,7 +134,7 @@ func (r *Report) unlinked(c *cluster, m *member, linked []string) {
 		f := Finding{
 			Severity: Error, Check: "repositories-unlinked", Cluster: c.name, QMgr: m.name, Object: other.name,
 			Reason:      "the full repository has no CLUSSDR to the full repository " + other.name,
-			Consequence: "full repositories pass on changes only over channels that a person defined, so " + other.name + " misses some",
+			Consequence: "full repositories pass on changes only over manually defined channels, so " + other.name + " misses some",
 		}
 		if len(other.hosts) > 0 && find(m.view.Channels, "CHANNEL", other.channel) == nil {
 			f.MQSC = []string{fmt.Sprintf("DEFINE CHANNEL(%s) CHLTYPE(CLUSSDR) CONNAME(%s) CLUSTER(%s)",

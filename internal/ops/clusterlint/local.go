@@ -90,7 +90,7 @@ func (r *Report) backout(v *View, known []*cluster) {
 		}
 		f := Finding{
 			Severity: Warning, Check: "backout-queue", QMgr: v.QMgr, Object: name,
-			Consequence: "a message that makes its reader fail has no place to go after so many attempts: the reader gets it again and again, " +
+			Consequence: "a message that makes its reader fail cannot be set aside when it reaches BOTHRESH: the reader gets it again and again, " +
 				"or the client library makes it a dead letter",
 		}
 		base := v.baseOf(target)
@@ -191,7 +191,7 @@ func (r *Report) levers(v *View) {
 				Severity: Warning, Check: "local-under-priority", QMgr: v.QMgr, Object: q["QUEUE"],
 				Reason: fmt.Sprintf("the rule %s lowers the priority of %s, which has CLWLUSEQ(LOCAL)", s.Name, q["QUEUE"]),
 				Consequence: "programs on " + v.QMgr + " go on putting to the local instance, whatever its priority; write useq: any beside the priority, " +
-					"which sets CLWLUSEQ(ANY) while nobody reads",
+					"which sets CLWLUSEQ(ANY) while the instance is lowered",
 			})
 			break
 		}

@@ -71,7 +71,7 @@ func (r *Report) systemQueues(v *View) {
 		r.add(Finding{
 			Severity: Error, Check: "default-transmission-queue", QMgr: v.QMgr, Object: clusterTransmitQueue,
 			Reason:      "DEFXMITQ names " + clusterTransmitQueue,
-			Consequence: "no cluster channel takes messages for queue managers outside the cluster; name another queue, or none",
+			Consequence: "messages for queue managers outside the cluster would stay on that queue; set DEFXMITQ to another queue, or to blank",
 		})
 	}
 	for _, q := range v.Queues {

@@ -180,12 +180,12 @@ func (f *Facts) actGrants(l *grantList) {
 	if !acts {
 		return
 	}
-	const records = "record what it lowers"
+	const records = "record the values that it lowers"
 	l.generic("NAMELIST", "**", "SYSTEM.DEFAULT.NAMELIST", "DSP", records)
 	l.generic("NAMELIST", "@class", "SYSTEM.DEFAULT.NAMELIST", "CRT", records)
 	l.exact("NAMELIST", "SITD.**", "DSP,CHG,DLT", records)
 	if library && !f.NoLockQueue {
-		l.exact("QUEUE", lockQueue, "GET", "be the one daemon that acts")
+		l.exact("QUEUE", lockQueue, "GET", "keep a second daemon from acting")
 	}
 }
 

@@ -145,12 +145,12 @@ func (j *judge) pulse() {
 	q := &j.Config.QueueManager
 	switch {
 	case !q.Features().Pulse && slices.ContainsFunc(j.running(), isQuick):
-		j.Add(apitype.CheckNote, "pulse", "", "only the samples find a dead reader: the pulse needs connect: mqi")
+		j.Add(apitype.CheckNote, "pulse", "", "a dead reader is found only at the next sample: the quick check needs connect: mqi")
 	case j.Pulse == nil:
 	case j.Pulse.Obstacle != nil:
 		j.Add(apitype.CheckWarning, "pulse", j.Pulse.Obstacle.Fix, "%s", j.Pulse.Obstacle.Finding())
 	default:
-		j.Add(apitype.CheckOK, "pulse", "", "looks for the readers of %s with %s a second", wording.Count(j.Pulse.Queues, "queue"), wording.Count(len(j.Pulse.Names), "command"))
+		j.Add(apitype.CheckOK, "pulse", "", "the quick check inquires about the readers of %s, with %s a second", wording.Count(j.Pulse.Queues, "queue"), wording.Count(len(j.Pulse.Names), "command"))
 	}
 }
 
@@ -181,7 +181,7 @@ func (j *judge) configEvents() {
 
 // automation checks that the daemon can learn which user changed a queue.
 func (j *judge) automation() {
-	const effect = "does not report who changes a queue, so changes by automation count as a person's"
+	const effect = "does not report who changes a queue, so the daemon treats changes by your deployment tools as changes by a person"
 	switch q := &j.Config.QueueManager; {
 	case len(j.Config.Automation) == 0:
 	case q.Connect != config.MQI:

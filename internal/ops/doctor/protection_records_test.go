@@ -10,7 +10,7 @@ import (
 
 func TestAddRecords_OffersTheReleaseOfASharedHold(t *testing.T) {
 	t.Parallel()
-	const text = "held by admin"
+	const text = "on hold by admin"
 	local, onSite := cmdline.Release("QM2", "Q", ""), "run "+cmdline.ReleaseOnSite("Q", "")+cmdline.OnFirstHost
 	for ofRecord, want := range map[string]string{onSite: onSite, cmdline.Release("QM3", "Q", ""): local} {
 		problem := Finding{Check: "status", Text: "Q: late", Fix: "Or run " + local + cmdline.OnHostOf("QM2") + "."}

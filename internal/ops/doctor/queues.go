@@ -174,7 +174,7 @@ func (j *judge) monitoring() {
 			if slices.Contains(row.Missing, "MSGAGE") && !slices.Contains(row.Missing, "UNCOM") { // else its status was refused
 				off.add(row.Queue, Finding{
 					State: state, Check: "monitoring", Fix: protection.MonitoringFix(row, j.Facts.QMgr),
-					Text: user + strings.Join(used, ", ") + ", which " + queuesMark + " lacks: its monitoring is off",
+					Text: user + strings.Join(used, ", ") + ", which " + queuesMark + " lacks, because MONQ is off",
 				})
 			}
 		}

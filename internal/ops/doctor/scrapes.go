@@ -27,6 +27,6 @@ func (r *Report) AddScrapes(s *apitype.Scrapes) {
 	case !s.Seen:
 		r.Add(apitype.CheckNote, check, fix, "no scrape since the daemon's start %s ago; without one, "+risk, wording.Duration(pause))
 	default:
-		r.Add(apitype.CheckOK, check, "", "scrapes the daemon; a lost host pages if it also has prometheus.rules.yml and an Alertmanager")
+		r.Add(apitype.CheckOK, check, "", "scrapes the daemon; with prometheus.rules.yml and an Alertmanager, it also pages for a lost host")
 	}
 }

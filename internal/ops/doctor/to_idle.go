@@ -61,7 +61,7 @@ func (j *judge) idleObstacle(s *rule.Situation, row *sample.Row) (why, fix strin
 	case s.IgnoreBehind:
 		return "it has behind: ignore", "leave that out"
 	case !j.Config.QueueManager.Features().Pulse:
-		return "the pulse needs connect: mqi", ""
+		return "the quick check needs connect: mqi", ""
 	case j.Pulse != nil && j.Pulse.Obstacle != nil:
 		return sampler.IdleLacksPulse + ": " + j.Pulse.Obstacle.Reason, j.Pulse.Obstacle.Fix
 	case local != "":
@@ -73,7 +73,7 @@ func (j *judge) idleObstacle(s *rule.Situation, row *sample.Row) (why, fix strin
 	case row.InstanceCount() < 2:
 		return "no other instance is known", ""
 	case !hasEqualInstance(row):
-		return "every other instance is a reserve, or is out of the balancing", ""
+		return "every other instance is a backup instance, or is left out of workload balancing", ""
 	}
 	for in := range row.OtherInstances() {
 		reports, hasAnswered := j.IdlePeers[in.QMgr]

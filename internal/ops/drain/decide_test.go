@@ -195,7 +195,7 @@ func TestDecide(t *testing.T) {
 		{"messages wait at a sender", func(s *scene) { s.peer("QM4").View.Waiting = []string{"PAY"} }, "wait:at_sender", "on QM4"},
 		{"they may wait there", func(s *scene) { s.peer("QM4").View.Unreadable = []string{"XMITQ"} }, "wait:at_sender", "may wait on XMITQ of QM4"},
 		{"that queue is excepted", func(s *scene) { s.peer("QM4").View.Unreadable, s.request.Except = []string{"XMITQ"}, []string{"XMITQ"} }, "safe", ""},
-		{"a queue is on hold", func(s *scene) { s.Unlowered = map[string]string{"PAY": "held by anna"} }, "safe note:lowering", "held by anna"},
+		{"a queue is on hold", func(s *scene) { s.Unlowered = map[string]string{"PAY": "on hold by anna"} }, "safe note:lowering", "on hold by anna"},
 		{"a lowering is under way", func(s *scene) { s.Lowering = []string{"PAY"} }, "wait:lowering", ""},
 
 		{"a peer does not know", func(s *scene) { s.peer("QM3").View.AwaitsDrain = true }, "wait:uninformed", "QM3"},

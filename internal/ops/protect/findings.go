@@ -133,7 +133,7 @@ func unprepared(steps map[string]keptStep) (found []finding) {
 		case step.failure != nil:
 			text = "cannot prepare the instance again: " + step.failure.Error()
 		case step.Report == setup.StandsIn:
-			text = "the daemon has raised the priority 0 for an outage of the other instances, and sets it again afterwards; to keep it raised, " + cmdline.RunProtect(queue)
+			text = "the daemon has raised the priority from 0 while the other instances are out, and sets it back to 0 afterwards; to keep it raised, " + cmdline.RunProtect(queue)
 		case step.TooOften:
 			text = fmt.Sprintf("the instance is reset again and again, so it is prepared only every %.0f minutes; add the prepared attributes to the script that defines it", setup.Pause.Minutes())
 		case step.WaitsFor != "":
@@ -152,7 +152,7 @@ func unprepared(steps map[string]keptStep) (found []finding) {
 func rebound(steps map[string]keptStep) (found []finding) {
 	for _, queue := range slices.Sorted(maps.Keys(steps)) {
 		if line := steps[queue].scriptLine; line != "" {
-			text := "the daemon has replaced a deployed DEFBIND(OPEN); add to the script: " + line +
+			text := "a deployment set DEFBIND(OPEN), and the daemon has changed it back; add to the script: " + line +
 				"; if the order matters, " + cmdline.RunProtect(queue, "--move=false") + ", and deploy again"
 			found = append(found, finding{catalog.BindingReplaced, text, queue})
 		}

@@ -132,7 +132,7 @@ func (m *Member) begin(ctx context.Context, by string, r *apitype.ProtectRequest
 		return fmt.Errorf("%w: %s", apitype.ErrRefused, reason)
 	}
 	if r.Decider != m.host.QMgr && m.askDecider(ctx, r.Decider, r.ID) != apitype.Pending {
-		return fmt.Errorf("%w: the daemon cannot reach that of %.48s; name all members under peers", apitype.ErrRefused, r.Decider)
+		return fmt.Errorf("%w: this daemon cannot reach the daemon of %.48s; name all members under peers", apitype.ErrRefused, r.Decider)
 	}
 	if _, err := m.merged(rules); err != nil {
 		return err

@@ -149,7 +149,7 @@ func (m *Member) Unprotect(ctx context.Context, by string, r apitype.UnprotectRe
 	}
 	out.Lowered = m.awaitRestored(ctx, out.Removed, m.host.Runner.SampleSoon)
 	if _, err := m.keeper.revertRaised(ctx, names, origin{by, "unprotect"}); err != nil {
-		m.host.Logger.Warn("cannot set a priority to 0 again that was raised for an outage; run situationd revert", "error", err)
+		m.host.Logger.Warn("cannot set a priority back to 0 after an outage; run situationd revert", "error", err)
 	}
 	for _, value := range m.Raised() {
 		if queue := value.Target.Queue; names.Match(queue) && !slices.Contains(out.Lowered, queue) {

@@ -103,7 +103,7 @@ func (s *Site) apply(ctx context.Context, plans []*setup.Plan) error {
 	r.hosts = hosts
 	r.decider = hosts[0].Status.QMgr
 	if !r.step(ctx, hosts[:1], apitype.StepBegin, apitype.Pending) || !r.step(ctx, hosts[1:], apitype.StepBegin, apitype.Pending) || !r.step(ctx, hosts, apitype.StepAlter, apitype.Pending) {
-		err := r.failure("the members put their values back; run protect again when that is mended")
+		err := r.failure("the members put their values back; run protect again when that is fixed")
 		r.step(ctx, hosts, apitype.StepCancel, "")
 		return err
 	}

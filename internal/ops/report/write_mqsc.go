@@ -76,7 +76,7 @@ func (s *script) queue(q *Queue) {
 	propose := false
 	switch {
 	case !same:
-		remarks = append(remarks, "CLWLPRTY is "+strings.Join(priorities, ", ")+". This may be a primary and its reserve, so nothing is proposed. A reserve needs at least 1.")
+		remarks = append(remarks, "CLWLPRTY is "+strings.Join(priorities, ", ")+". This may be a primary and its backup instance, so nothing is proposed. A backup instance needs at least CLWLPRTY(1).")
 	case q.Details[0].Priority != 0:
 	case !q.complete:
 		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because the cluster may have further instances.")

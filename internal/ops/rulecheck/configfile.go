@@ -65,7 +65,7 @@ func Alerting(rules *rule.Set, qmgr string) []string {
 
 // AlertsNobody returns the warning about alerts without an Alertmanager.
 func AlertsNobody(names []string) string {
-	return "nobody receives the alerts of " + wording.List(names, 3) + ": the configuration file names no alertmanagers"
+	return "no Alertmanager receives the alerts of " + wording.List(names, 3) + ": the configuration file names no alertmanagers"
 }
 
 // RunsNowhere returns a warning if every situation is distributed to other queue managers, or "".

@@ -140,7 +140,7 @@ func (p *Plan) describeClients() {
 			p.notef(format, names)
 		}
 	}
-	note("Every client that reaches %s from an admitted address gets the daemon's authorities. Use that only for a trial.",
+	note("Every client that reaches %s from an admitted address gets the daemon's authorities. Use that only for a test.",
 		func(d *Daemon) bool { return !d.Client.authenticates() && !p.next.admitsOnlyItsPod(d) })
 	note("The password for %s travels without TLS. key_repository turns TLS on.",
 		func(d *Daemon) bool { return d.Client.has(mqPassword) && !d.Client.usesTLS() })

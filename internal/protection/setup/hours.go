@@ -89,7 +89,7 @@ func chooseHours(old *Rule, o *Options) (texts []string) {
 func (p *Plan) noteHours(o *Options) {
 	hours, zone := p.Rule.hours()
 	p.noteIf(p.Rule.HasHours(), "The hours are in the time zone "+zone+" on all members. Outside them, a missing reader is neither handled nor reported.")
-	p.noteIf(hours.ExcludesTooEarly(), "Warning: hours that begin with an exclusion start from always, so the later ones do not limit them. State the exclusions last.")
+	p.noteIf(hours.ExcludesTooEarly(), "Warning: hours that begin with an exclusion cover all other times, so the hours after the exclusion have no effect. State the exclusions last.")
 	p.noteIf(hours.MissedMorning() != "", "Warning: the hours leave out "+hours.MissedMorning()+", because a night belongs to the day on which it begins.")
 	p.noteIf(hours.DatesHavePassed(o.Now), "Warning: all dates of --served have passed.")
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // PriceOfPut is the harm that the lever put can do.
-const PriceOfPut = "with put, a local sender that asks for a binding fails, and the daemon enables PUT again while a channel pauses"
+const PriceOfPut = "while PUT is disabled, a local sender that binds on open fails; and the daemon enables PUT again if a channel pauses to retry a message"
 
 // checkPriorityCanSteer fails if the cluster receiver of one instance has a higher priority than all others. The cluster
 // compares that first, so the instance would get all messages even while it is lowered.
@@ -15,7 +15,7 @@ func (p *Plan) checkPriorityCanSteer() error {
 	if len(primaries) > 1 {
 		return nil
 	}
-	return fmt.Errorf("only the lever put can steer %s, because the cluster receiver of %s has the highest CLWLPRTY; %s; to accept that, add --by put",
+	return fmt.Errorf("only PUT(DISABLED) can lower %s, because the cluster receiver of %s has the highest CLWLPRTY; %s; to accept that, add --by put",
 		primaries[0].Queue, primaries[0].QMgr, PriceOfPut)
 }
 

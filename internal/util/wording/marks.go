@@ -8,7 +8,7 @@ const (
 	// CancelledBy begins the reason of a run that a person has cancelled.
 	CancelledBy = "cancelled by "
 	// OnTrial is part of the reason of an action during a trial.
-	OnTrial = "on trial"
+	OnTrial = "on probation"
 	// CannotLookUp begins the error for a host whose name has no address.
 	CannotLookUp = "cannot look up the host "
 	// DaemonIs begins the answers of /-/healthy and /-/ready.

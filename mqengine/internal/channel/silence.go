@@ -35,7 +35,7 @@ func (s *Sender) Stalled() bool { return s.Silent() || (s.accepted && s.silence.
 
 // noteFullDisk handles FrameDiskFull. Like checkSilence, it reports a failure each time.
 func (s *Sender) noteFullDisk(fx *Effects) {
-	fault := Fault{ID: "AMQ9544E", Text: "the disk at the other end has reached its reserve"}
+	fault := Fault{ID: "AMQ9544E", Text: "the disk at the other end is full except for the disk reserve"}
 	if s.stats.LastError != fault {
 		fx.log(fault.ID, fmt.Sprintf("Channel '%s' waits: %s; free space there. Messages go to other instances, if there are any.", s.p.Name, fault.Text))
 	}

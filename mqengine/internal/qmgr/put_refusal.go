@@ -49,7 +49,7 @@ func refusalBy(q *queue, msg *message, reason mqi.Reason) refusal {
 	case q.bytes+int64(msg.length()) > q.attr.maxBytes:
 		r.limit = fmt.Sprintf("%s has MAXFSIZE(%s); try again later, or raise MAXFSIZE", q.name, q.def.Str("MAXFSIZE"))
 	default:
-		r.limit = fmt.Sprintf("the queue manager's disk has no room above its reserve, by default %d MiB; free space there", store.DefaultReserve>>20)
+		r.limit = fmt.Sprintf("the queue manager's disk is full except for the disk reserve, by default %d MiB; free space there", store.DefaultReserve>>20)
 	}
 	return r
 }
