@@ -155,7 +155,8 @@ func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var have, documented []string
+	have := []string{"SituationdTest"} // init sends it
+	var documented []string
 	for _, rule := range alertingRules(t) {
 		if rule.Record != "" {
 			continue
