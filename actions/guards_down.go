@@ -38,7 +38,7 @@ func (st *state) obstacleWhileDown(a *rule.Action) string {
 	case manager.STATUS == "STANDBY":
 		return qmgr + " is active on another host, and no program runs on a standby"
 	case st.opt.StoodBy != nil && st.opt.StoodBy():
-		return "this daemon stood by when " + qmgr + " last ran, and no program runs on a standby"
+		return "this daemon was on standby when " + qmgr + " last ran, and no program runs on a standby"
 	case st.currentDrain() != nil:
 		return qmgr + " is drained, so no program runs while it is down"
 	case !a.WhileDown:

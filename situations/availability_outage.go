@@ -178,7 +178,7 @@ func (s *liveSituation) describeNextStage(st *State) string {
 		when = yamlfile.FormatDuration(s.serviceRule.Behind) + " after the first of them arrived"
 	}
 	if st.outage.move != "" {
-		return "the messages move already, and the alert follows " + when
+		return "the messages are already moving, and the alert follows " + when
 	}
 	return "the alert and any move follow " + when
 }

@@ -69,7 +69,7 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 		return out
 	}
 	if it.verdict == formula.Hold && ev.drainExplains(s, row) {
-		out.Progress = "a drain explains this, so the situation neither opens nor acts again"
+		out.Progress = "the queue manager is drained, so the situation neither opens nor acts again"
 	}
 	out.Sampled = ev.samples.at
 	if s.IsAvailability() {
@@ -113,10 +113,10 @@ func (s *liveSituation) describeProgress(it *item) string {
 		}
 	case Open:
 		if it.serviceStatus().CatchingUp {
-			return "the instance is catching up, and returns when it keeps up or no other instance does"
+			return "the instance is catching up; it is restored when its readers keep up, or when those of no other instance do"
 		}
 		if it.verdict == formula.Hold && it.history != nil && it.history.blank != nil {
-			return "MQ shows a blank time since its start, and a counted age does not clear the situation"
+			return "MQ has shown no such time since the queue manager started, and the daemon's own estimate does not clear the situation"
 		}
 		return s.describeNextStage(st)
 	case Inactive:

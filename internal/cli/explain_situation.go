@@ -114,7 +114,7 @@ func explainLines(x *apitype.Explanation) [][2]string {
 	}
 	add("instance", x.DescribeService())
 	for i := range x.Others {
-		add("on "+x.Others[i].QMgr, cmp.Or(x.Others[i].DescribeService(), "no report, so it counts as busy"))
+		add("on "+x.Others[i].QMgr, cmp.Or(x.Others[i].DescribeService(), "no daemon reports on it, so it counts as busy"))
 	}
 	add("sampled", moment(x.Sampled))
 	if x.Next != nil {

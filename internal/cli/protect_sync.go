@@ -31,7 +31,7 @@ func (f *protectFlags) syncRules(ctx context.Context, env *cmdutil.Env, c *prote
 	}
 	switch {
 	case len(deliveries) == 0:
-		out.line("No daemon that takes part lacks a rule. Nothing was changed.")
+		out.line("All selected daemons already have the rules. Nothing was changed.")
 	case f.dryRun:
 		out.line("Nothing was changed.")
 	default:

@@ -80,13 +80,13 @@ func unprotectOn(ctx context.Context, d *estate.Daemon, request apitype.Unprotec
 	}
 	w := removalWriter{o: o, queues: answer.Removed, summarizes: summarizes && len(answer.Removed) >= minSummarized, isDone: !request.DryRun}
 	w.describe(&before)
-	w.commands("a later deployment can starve an instance by resetting its priority; to prevent that, set all to 0 now, at the same time:", before.Levelling)
+	w.commands("if a later deployment resets the priority of one instance, that instance gets no messages; to prevent that, set all to 0 now, at the same time:", before.Levelling)
 	w.commands("a later deployment of the priorities from before protect can send messages to a backup instance; if your scripts have them, set them now, in this order:", before.Unshifting)
 	if w.summarizes && request.DryRun {
 		o.note(eachHint)
 	}
 	if levelErr != nil {
-		o.note("cannot read the priorities; give all instances those of your scripts, or a later deployment can starve one: " + levelErr.Error())
+		o.note("cannot read the priorities; give all instances those of your scripts, or a later deployment can leave one without messages: " + levelErr.Error())
 	}
 	if len(answer.Removed) == 0 {
 		o.note("no stored rule matches")

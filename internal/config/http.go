@@ -38,7 +38,7 @@ func (l *loader) http(n *yaml.Node) {
 		l.errorf(n, "missing", `write listen: "127.0.0.1:9420"`, "http has no listen address")
 	}
 	if h.Proxy != nil && h.ExternalURL == nil && !l.failed() {
-		l.errorf(proxy, "missing", "write external_url: https://mq.example.com/", "http.proxy needs external_url: the daemon accepts changes of a browser only from there")
+		l.errorf(proxy, "missing", "write external_url: https://mq.example.com/", "http.proxy needs external_url: the daemon accepts a browser's changes only from that address")
 	}
 	if len(h.Operators) > 0 && h.WebConfig == "" && h.Proxy == nil && !l.failed() {
 		l.warnf(operators, "nobody", "name a web_config with users, or a proxy", "no user can log in on the port, so operators has no effect")
@@ -90,7 +90,7 @@ func (l *loader) proxy(n *yaml.Node, h *HTTP) {
 	}
 	if slices.ContainsFunc(p.From, func(f netip.Prefix) bool { return f.Addr().IsLoopback() }) {
 		l.warnf(n, "loopback", "run the proxy on another host, or limit who may log in to this host",
-			"the proxy is on this host, so every user of this host can send its headers and pose as anybody; if web_config has users, that takes one of their passwords")
+			"the proxy is on this host, so every user of this host can send its headers and pose as anybody; if web_config has users, this needs the password of one of them")
 	}
 	h.Proxy = p
 }
@@ -106,7 +106,7 @@ func (l *loader) network(n *yaml.Node) (netip.Prefix, bool) {
 	}
 	p, err := netip.ParsePrefix(value)
 	if err != nil || p.Bits() == 0 {
-		l.errorf(n, "address", "write 10.0.0.5 or 10.0.0.0/24", "the proxy comes from an address or a network, not %s", value)
+		l.errorf(n, "address", "write 10.0.0.5 or 10.0.0.0/24", "from lists addresses or networks, not %s", value)
 		return netip.Prefix{}, false
 	}
 	return p, true

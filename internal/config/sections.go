@@ -173,8 +173,8 @@ func (l *loader) connections(n *yaml.Node) {
 // checkConnections rejects connections.stop on IBM MQ, where no rule may end a connection.
 func (l *loader) checkConnections() {
 	if l.cfg.StopConnections && !l.cfg.QueueManager.Features().RulesStopConnections {
-		l.errorf(l.stopNode, "connection", "a person can end one: situationd stop-connection QUEUE",
-			"no rule ends connections on IBM MQ, since the application may have committed elsewhere")
+		l.errorf(l.stopNode, "connection", "to end a connection by hand, run: situationd stop-connection QUEUE",
+			"rules cannot end connections on IBM MQ, because the application may have committed elsewhere")
 	}
 }
 

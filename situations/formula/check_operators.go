@@ -262,7 +262,7 @@ func (c *checker) checkIn(n *ast.BinaryNode) *term {
 		args = append(args, t)
 	}
 	if left.kind == kindBool {
-		return c.fail(n.Left, "type", "", "in looks a number or a text up in a list; %s is %s", c.source(n.Left), left.kind)
+		return c.fail(n.Left, "type", "", "the operator in needs a number or a text on its left; %s is %s", c.source(n.Left), left.kind)
 	}
 	return newTerm(formInLiterals, kindBool, n.Operator, args...)
 }

@@ -190,7 +190,7 @@ func (g *generator) fold(t *term, operands []ast.Node, code ast.Node) ast.Node {
 func (g *generator) refuseIfOnlyForConstants(t *term) {
 	switch {
 	case t.form == formRange:
-		g.fail(t.node, "too-costly", "", "a range that does not follow in takes only constants")
+		g.fail(t.node, "too-costly", "", "a range needs constants at both ends, unless it follows the operator in")
 	case t.form == formFunction && (t.name == "date" || t.name == "timezone"):
 		g.fail(t.node, "too-costly", "", "%s takes only constants", t.name)
 	}

@@ -127,7 +127,7 @@ func (l *formulaLinter) describeRanges(n *ast.BinaryNode) string {
 	case !math.IsInf(r.low, 0) && !math.IsInf(r.high, 0):
 		help = fmt.Sprintf("%s is between %g and %g", l.source(side), r.low+0, r.high+0)
 	case rangeOf(l.table, n.Left).power != 0 && rangeOf(l.table, n.Right).power != 0:
-		help = "CURDEPTH is at most MAXDEPTH, unless somebody lowers MAXDEPTH"
+		help = "CURDEPTH is at most MAXDEPTH, unless MAXDEPTH is reduced"
 	case strings.HasPrefix(side.String(), "CHANGE("):
 		help = "the change of a counter is unknown when it falls; to find a restart, write CHANGE(CHSTAAGE) < 0, or for the queue manager CHANGE(UPTIME) < 0"
 	case r.low == 0:

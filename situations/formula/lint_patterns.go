@@ -56,7 +56,7 @@ func (l *formulaLinter) lintWildcards(operator string, name *term, texts ...*ter
 		for _, origin := range text.origins() {
 			if value, _ := origin.literal.(string); sample.IsPattern(value) {
 				l.report(true, origin.node, "constant", wildcardHelp(operator, a.Name, value),
-					"* and ? are no wildcards here, so a comparison of %s with %q is %s true", a.Name, value, result)
+					"* and ? are not wildcards here, so a comparison of %s with %q is %s true", a.Name, value, result)
 				return
 			}
 		}

@@ -40,7 +40,7 @@ func microsecondsHelp(limit, step float64) string {
 	)
 	var cures []string
 	if step > 0 {
-		cures = append(cures, fmt.Sprintf("the value is rounded up to %g s, so the least limit is %.0f", step/1e6, step))
+		cures = append(cures, fmt.Sprintf("the value is rounded up to %g s, so the lowest useful limit is %.0f", step/1e6, step))
 	}
 	if limit <= mostSeconds && limit*1e6 >= step {
 		cures = append(cures, fmt.Sprintf("for %g s, write %.0f", limit, limit*1e6))

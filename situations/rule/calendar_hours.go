@@ -80,7 +80,7 @@ func ParseHours(text string) (Hours, *yamlfile.Mistake) {
 func (h *Hours) readTimes(days, from, endDay, to string) *yamlfile.Mistake {
 	h.from, h.to = minuteOf(from), minuteOf(to)
 	if h.from >= minutesPerDay || h.to > minutesPerDay {
-		return hoursMistake("write 00:00 to 23:59, or 24:00 for the end", "%s-%s has a time that no day has", from, to)
+		return hoursMistake("write 00:00 to 23:59, or 24:00 for the end", "%s-%s is not a valid range of times", from, to)
 	}
 	first, firstErr := time.Parse(time.DateOnly, days)
 	last, lastErr := time.Parse(time.DateOnly, endDay)

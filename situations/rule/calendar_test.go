@@ -64,7 +64,7 @@ func TestParseHours_NamesTheMistake(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"": "cannot be read", "!": "cannot be read", "Europe/Zurich": "cannot be read", "always": "not a day", "Moon 06:00-20:00": "not a day",
-		"Mon- 06:00-07:00": "not a day", "Mon-Fri 25:00-26:00": "no day has", "06:00-06:00": "does not end after", "24:00-06:00": "no day has",
+		"Mon- 06:00-07:00": "not a day", "Mon-Fri 25:00-26:00": "not a valid range", "06:00-06:00": "does not end after", "24:00-06:00": "not a valid range",
 		"Mon-Fri 8-18": "neither a date", "26.03.2027": "neither a date", "12-25": "neither a date", "2027-26-03": "calendar has no",
 		"2027-02-29": "calendar has no", "2027-03-29..2027-03-26": "ends before", "2027-03-26 Fri": "both dates and weekdays",
 		"Thu-Fri 18:00-Mon 06:00": "each of its ends", "2027-03-26 18:00..Mon 06:00": "each of its ends", "09:30-16:00 EST": "cannot be read",

@@ -97,7 +97,7 @@ func TestTraps_CureFitsTheMistake(t *testing.T) {
 	t.Parallel()
 	const (
 		acts    = "formula: CURDEPTH > 100, actions: [event: x], watch: "
-		rounded = "the value is rounded up to 0.1 s, so the least limit is 100000"
+		rounded = "the value is rounded up to 0.1 s, so the lowest useful limit is 100000"
 	)
 	for keys, want := range map[string]string{
 		acts + "{queue: 'SYSTEM.CLUSTER.TRANSMIT.*'}":  "write in watch: type: transmission",

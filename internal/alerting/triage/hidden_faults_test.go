@@ -36,7 +36,7 @@ func TestReaderFaults(t *testing.T) {
 		alerts, text string // text is a pattern for the description and the next step
 	}{
 		{"a failing reader", "", fails(false), "ReaderFailing:warning", `QM2 rejects its messages.*PAY\.FAILED has gained 30 messages.*Read the log`},
-		{"a shared backout queue", "", fails(true), "ReaderFailing:warning", `may fail.*a BOQNAME of its own`},
+		{"a shared backout queue", "", fails(true), "ReaderFailing:warning", `may be rejecting.*a BOQNAME of its own`},
 		{"a dead client host", "", holds(true), "MessagesLate:critical", `8 connections have had uncommitted.*host may be dead.*` + advice},
 		{"its readers begin to look hung", "", func(s *fixture) { holds(true)(s); looksHung(nil)(s) }, "MessagesLate:critical", advice},
 		{"perhaps long jobs", "", holds(false), "MessagesHeld:warning", `The reader has a long job.*` + advice},

@@ -134,10 +134,10 @@ func (v *view) gaps(x *api.Explanation) []string {
 	here, balanced := v.name(), len(x.Steps) > 0
 	hasInstance := slices.ContainsFunc(v.instances, func(in api.Instance) bool { return in.QMgr == x.From })
 	add(v.incomplete, "other instances: %s learns of them only after a program has opened the queue there", here)
-	add(v.target != "" && v.target != here && !v.isMember(v.target), "whether a way leads to %s: %s has no cluster record of it", v.target, here)
-	add(v.target != "" && v.target != here, "the rest of the way: %s may resolve the name again", v.target)
+	add(v.target != "" && v.target != here && !v.isMember(v.target), "whether a channel leads to %s: %s has no cluster record of it", v.target, here)
+	add(v.target != "" && v.target != here, "the rest of the route: %s may resolve the name again", v.target)
 	add(x.From != here && !hasInstance && !v.isMember(x.From), "whether %s is a member of the cluster: %s has no record of it", x.From, here)
-	add(x.From != here, "the definitions and channel states of %s: those of %s stand in for them", x.From, here)
+	add(x.From != here, "the definitions and channel states of %s: those of %s are used instead", x.From, here)
 	add(x.From != here && hasInstance, "CLWLUSEQ on %s: this assumes the default, LOCAL", x.From)
 	if !balanced {
 		return out

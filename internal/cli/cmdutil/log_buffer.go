@@ -70,7 +70,7 @@ func (b *logBuffer) drain() {
 		}
 		b.mu.Unlock()
 		if dropped > 0 {
-			b.logger.Warn("log lines were dropped, because nothing read the output", "lines", dropped)
+			b.logger.Warn("log lines were dropped, because the log's output was blocked", "lines", dropped)
 		}
 		_, _ = b.out.Write(lines) // there is no other place for the error
 	}

@@ -31,7 +31,7 @@ func TestBufferedLogger_OutlastsAnUnreadOutput(t *testing.T) {
 		}()
 		read, _ := io.ReadAll(reader)
 		kept := strings.Count(string(read), "[INFO]")
-		want := fmt.Sprintf("nothing read the output: lines=%d\n", lines-kept)
+		want := fmt.Sprintf("the log's output was blocked: lines=%d\n", lines-kept)
 		if kept < 900 || len(read) > maxUnwrittenLog+4000 || !strings.HasSuffix(string(read), want) {
 			t.Errorf("%d lines were kept, and the output ends with %q", kept, read[max(0, len(read)-100):])
 		}

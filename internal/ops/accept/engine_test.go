@@ -262,7 +262,7 @@ func TestRun_IgnoreSpeed_PassesSlowStepsWithTheirFindings(t *testing.T) {
 		steps := s.run(t.Context(), "a published priority", "suspending and resuming", "the cost of the quick check")
 		wantStep(t, steps[1], Passed, "but the daemon waits only 10s (--ignore-speed)")
 		wantStep(t, steps[2], Passed, "but the daemon waits only 10s (--ignore-speed); a sender on QM3 avoided QM2")
-		wantStep(t, steps[3], Passed, "takes 300ms; above 250ms its pauses are too long (--ignore-speed)")
+		wantStep(t, steps[3], Passed, "takes 300ms; above 250ms it cannot run often enough (--ignore-speed)")
 	})
 }
 

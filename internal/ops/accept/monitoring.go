@@ -187,7 +187,7 @@ func (r monitoring) pulseCost(ctx context.Context) (string, error) {
 	median := pulses[timedPulses/2]
 	text := fmt.Sprintf("a quick check that finds %s without a reader takes %s", wording.Count(median.Unread, "queue"), median.Took.Round(100*time.Microsecond))
 	if median.Took > median.Limit {
-		return r.tooSlow(fmt.Sprintf("%s; above %s its pauses are too long", text, median.Limit.Round(10*time.Millisecond)))
+		return r.tooSlow(fmt.Sprintf("%s; above %s it cannot run often enough", text, median.Limit.Round(10*time.Millisecond)))
 	}
 	return text, nil
 }

@@ -89,7 +89,7 @@ func (r *run) movingBeside(ctx context.Context) (string, error) {
 	}
 	err = withConn(ctx, r.Site, func(reader local.Conn) error { return r.moveBehind(ctx, reader, p.there, behind) })
 	_, stale := takeAll(ctx, p.here, moveQueue) // messages left by a failure would confuse the next steps
-	return fmt.Sprintf("%d messages moved, and the reader kept the one in hand", behind), errors.Join(err, stale)
+	return fmt.Sprintf("%d messages moved, and the reader kept the one that it had got", behind), errors.Join(err, stale)
 }
 
 func (r *run) moveBehind(ctx context.Context, reader, there local.Conn, behind int) error {

@@ -50,7 +50,7 @@ func (r *run) timeOfGet(ctx context.Context) (string, error) {
 		if !q.GetKnown {
 			return false, "the daemon does not know the time of the last get"
 		}
-		return q.SinceGet <= time.Since(begin)+clocks, fmt.Sprintf("the daemon takes the get for %s old", q.SinceGet)
+		return q.SinceGet <= time.Since(begin)+clocks, fmt.Sprintf("the daemon calculates that the get was %s ago", q.SinceGet)
 	})
 }
 

@@ -26,7 +26,7 @@ type Logged struct {
 // ReadChanges reads the answer to DISPLAY CLUSLOG.
 func ReadChanges(result *mqsc.Result) ([]Logged, error) {
 	if result.Failed {
-		return nil, errors.New("it has no change log of this cluster: it is no member")
+		return nil, errors.New("it has no change log of this cluster, because it is not a member")
 	}
 	out := []Logged{}
 	for i := range result.Responses {

@@ -116,7 +116,7 @@ func (l *loader) top(n *yaml.Node) {
 func (l *loader) checkName(n *yaml.Node, what, name string) {
 	ok := name != "" && len(name) <= 48 && strings.Trim(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._%/") == ""
 	if !ok {
-		l.Fail(l.At(n), "value", "a name has up to 48 letters, digits and . _ % /", "%q is no name of a %s", name, what)
+		l.Fail(l.At(n), "value", "a name has up to 48 letters, digits and . _ % /", "%q is not a valid name for a %s", name, what)
 	}
 }
 
@@ -193,7 +193,7 @@ func (l *loader) member(n *yaml.Node) (Member, yamlfile.Entries) {
 	host, port, err := net.SplitHostPort(m.Listen)
 	number, portErr := strconv.ParseUint(port, 10, 16)
 	if err != nil || portErr != nil || number == 0 || host == "" || host == "0.0.0.0" || host == "::" {
-		l.Fail(l.At(es.Get("listen")), "value", `write: listen: "10.0.0.1:1414"`, "%q is no address by which the other members reach %s", m.Listen, m.Name)
+		l.Fail(l.At(es.Get("listen")), "value", `write: listen: "10.0.0.1:1414"`, "%q is not an address at which the other members can reach %s", m.Listen, m.Name)
 	}
 	if r := es.Get("repository"); r != nil {
 		m.Full = l.OneOf(r, "repository", []string{"full", "partial"}) == "full"

@@ -54,13 +54,13 @@ func TestParse_InvalidFile_ReportsTheError(t *testing.T) {
 		{"name: QM3", "name: QM2", "c1.yaml:7:12: error: the member QM2 is in line 6 already"},
 		{"10.0.0.3", "10.0.0.2", "QM2 has the address 10.0.0.2:1414 already"},
 		{`, listen: "10.0.0.3:1414"`, "", "a member has no listen"},
-		{"10.0.0.3:1414", "0.0.0.0:1414", "is no address by which the other members reach QM3"},
+		{"10.0.0.3:1414", "0.0.0.0:1414", "is not an address at which the other members can reach QM3"},
 		{"10.0.0.3:1414", "10.0.0.3:99999", "is no address"},
 		{"10.0.0.3:1414", "10.0.0.3:mq", "is no address"},
 		{"repository: full", "repository: half", "full or partial"},
 		{"cluster: C1", "clutser: C1", "did you mean cluster"},
 		{"version: 1", "version: 2", "this program reads version 1"},
-		{"name: QM3", `name: "QM 3"`, "is no name of a queue manager"},
+		{"name: QM3", `name: "QM 3"`, "is not a valid name for a queue manager"},
 	} {
 		f, problems := Parse("c1.yaml", []byte(strings.Replace(threeMembers, c.from, c.to, 1)))
 		if text := string(yamlfile.FormatText(problems)); f != nil || !strings.Contains(text, c.want) {

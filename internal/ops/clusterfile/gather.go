@@ -103,7 +103,7 @@ func (c *Cluster) Apply(ctx context.Context, ask connect.AskMember, m *Member, c
 			e := &entries[i]
 			switch {
 			case err != nil:
-				e.Result, e.Reason = Failed, "it is not known what became of the command: "+err.Error()
+				e.Result, e.Reason = Failed, "the outcome of the command is unknown: "+err.Error()
 			case results[i-from].Failed:
 				e.Result, e.Reason = Failed, refusedText(&results[i-from])
 			default:
@@ -284,7 +284,7 @@ type noNetwork struct{}
 
 var _ transport.Network = noNetwork{}
 
-var errNoNetwork = errors.New("the queue manager catches up with its cluster file")
+var errNoNetwork = errors.New("applying the changes of the cluster file to the queue manager")
 
 func (noNetwork) Dial(ctx context.Context, _ string) (transport.Link, error) {
 	<-ctx.Done()

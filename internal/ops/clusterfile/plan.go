@@ -196,7 +196,7 @@ func (p *Plan) compare(w *wanted, is [][]mqsc.Field) []Change {
 		switch {
 		case found == nil || same(*found, want):
 		case slices.Contains(levers, want.Key):
-			out = append(out, p.change(name, "", fmt.Sprintf("it has %s, the file says %s; left to the watchdog and to people", found, want)))
+			out = append(out, p.change(name, "", fmt.Sprintf("it has %s, the file says %s; reload does not change this attribute, because a rule or an operator may have set it", found, want)))
 		default:
 			alter.Params = append(alter.Params, param)
 			was = append(was, found.String())

@@ -59,7 +59,7 @@ func TestReadRules_WarnsOfRulesWithoutEffect(t *testing.T) {
 		x := &examination{cfg: cfg, report: &Report{QMgr: "QM2", Connect: "local"}}
 		x.readRules()
 		got := x.report.Findings
-		if len(got) != 2 || !strings.Contains(got[1].Text, "r.yaml:4) cannot do what it says: this formula is never true") {
+		if len(got) != 2 || !strings.Contains(got[1].Text, "r.yaml:4) cannot work as it is written: this formula is never true") {
 			t.Errorf("with %q: %v", receivers, got)
 		}
 	}

@@ -45,5 +45,5 @@ func (d *decision) describeInbound(in Inbound, onward []string) (text string, is
 	case other >= 0 && in.From != "":
 		return brings + "; " + in.From + " also has a running channel to " + d.Peers[other].QMgr + ", so check that its senders use that one", false
 	}
-	return brings + ", which may go on to " + wording.List(onward, namesInText) + ", and no other way into the cluster is known", true
+	return brings + ", which may go on to " + wording.List(onward, namesInText) + ", and no other route into the cluster is known", true
 }

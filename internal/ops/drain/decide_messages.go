@@ -93,7 +93,7 @@ func (d *decision) checkTransmission(q *xmitq.Queue) {
 	}
 	for _, cluster := range d.Clusters {
 		if !d.hasRepositoryNotice(cluster) {
-			d.wait(apitype.DrainRepository, q.Name, "no full repository of %s has the notice of the suspension yet", cluster)
+			d.wait(apitype.DrainRepository, q.Name, "no full repository of %s has learned of the suspension yet", cluster)
 		}
 	}
 }

@@ -43,7 +43,7 @@ func (d *Drainer) moveOff(ctx context.Context, l *look, row *sample.Row, jobs []
 	}
 	env, _ := triage.EnvOf(row)
 	if env.IPPROCS > 0 && !action.Backlog {
-		return "its rule moves no messages beside a reader"
+		return "its rule moves no messages while a reader is connected"
 	}
 	if i := slices.IndexFunc(jobs, func(j actions.Job) bool { return j.Target.Queue == row.Queue }); i >= 0 {
 		switch job := &jobs[i]; {

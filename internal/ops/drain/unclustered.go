@@ -53,7 +53,7 @@ func (d *decision) checkUnclustered() {
 		case env.CURDEPTH == 0:
 			d.remark(apitype.DrainStays, row.Queue, "it is in no cluster, and %s", uncommitted)
 		default:
-			d.remark(apitype.DrainStays, row.Queue, "it is in no cluster, so %s here; only persistent ones outlast the stop",
+			d.remark(apitype.DrainStays, row.Queue, "it is in no cluster, so %s here; only persistent ones survive the stop",
 				wording.CountAs(env.CURDEPTH, "message stays", "messages stay"))
 		}
 	}

@@ -87,10 +87,10 @@ func (q *Queue) adviseOnPauses() (Advice, string) {
 		return Leave, reason
 	}
 	if reason := q.leastRead(func(in *Instance) bool { return in.routine && in.FirstHand }); reason != "" {
-		return Unknown, reason + ", but MONQ was off, so a polling reader looked like none"
+		return Unknown, reason + ", but MONQ was off, so a reader that polls was not noticed"
 	}
 	if reason := q.leastRead(func(in *Instance) bool { return in.routine }); reason != "" {
-		return Unknown, reason + ", but a peer may take a polling reader for none; use --members"
+		return Unknown, reason + ", but a peer may not notice a reader that polls; use --members"
 	}
 	return "", ""
 }

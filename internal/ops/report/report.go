@@ -155,7 +155,7 @@ func (m *Merger) hostNotes(sparse []string) (out []string) {
 		if text == "" && slices.ContainsFunc(m.notes, func(n hostNote) bool { return n.qmgr == qmgr }) {
 			continue // that note has the cause
 		}
-		text = cmp.Or(text, "the daemon was down or stood by for too long; ask both hosts of a highly available queue manager with --members")
+		text = cmp.Or(text, "the daemon was down or on standby for too long; ask both hosts of a highly available queue manager with --members")
 		shortages[text] = append(shortages[text], qmgr)
 	}
 	for text, qmgrs := range shortages {
@@ -237,8 +237,8 @@ func (r *Report) queueNotes(explained []string) (out []string) {
 			out = append(out, fmt.Sprintf(format, wording.List(sortedSet(names), maxNamed)))
 		}
 	}
-	add("many samples have no values for %s; if status warns that the samples are stretched, observe fewer queues at a time", seldom)
-	add("MONQ is off for %s, so the report cannot tell a polling reader from none, and sees no waits; report -o mqsc prints the commands", noMonQ)
+	add("many samples have no values for %s; if status warns that observing rules are sampled less often, observe fewer queues at a time", seldom)
+	add("MONQ is off for %s, so the report notices neither readers that poll nor how long messages wait; report -o mqsc prints the commands", noMonQ)
 	add("MOVED leaves out messages whose move is in doubt: %s; each is on exactly one queue, and actions --message shows its target", inDoubt)
 	return out
 }

@@ -151,7 +151,7 @@ func TestWriteMQSC_MonQ(t *testing.T) {
 	if got := commandsOf(t, r); !slices.Equal(got, []string{"ALTER QLOCAL('BASE') MONQ(MEDIUM)"}) || !strings.Contains(written(t, r.WriteMQSC), "* Only on QM1:\n") {
 		t.Error(written(t, r.WriteMQSC))
 	}
-	if len(r.Notes) != 1 || !strings.Contains(r.Notes[0], "MONQ is off for ALIAS, so the report cannot tell a polling reader from none") {
+	if len(r.Notes) != 1 || !strings.Contains(r.Notes[0], "MONQ is off for ALIAS, so the report notices neither readers that poll") {
 		t.Errorf("notes: %q", r.Notes)
 	}
 }

@@ -93,7 +93,7 @@ func checkStops(rules *rule.Set, cfg *config.Config) []yamlfile.Problem {
 		}
 		help, why := []string{"write in the configuration file: connections: {stop: true}", restartHelp}, "which the configuration file has to allow"
 		if !cfg.QueueManager.Features().RulesStopConnections {
-			help, why = []string{"a person can end one: situationd stop-connection QUEUE"}, "which no rule may on IBM MQ: the application may have committed elsewhere"
+			help, why = []string{"to end a connection by hand, run: situationd stop-connection QUEUE"}, "which is not allowed on IBM MQ: the application may have committed elsewhere"
 			if key == "max_job" {
 				help = []string{"leave out max_job; to_idle still moves the messages that wait behind the reader"}
 			}

@@ -66,7 +66,7 @@ func DescribeFlaws(rules *rule.Set, qmgr string) (sentences []string) {
 	for _, flaw := range rules.Flaws {
 		if !runsElsewhere[flaw.Rule] {
 			where := fmt.Sprintf("%s (%s:%d)", cmp.Or(flaw.Rule, "a rule"), flaw.File, flaw.Line)
-			sentences = append(sentences, where+" cannot do what it says: "+strings.Join(append([]string{flaw.Message}, flaw.Help...), "; "))
+			sentences = append(sentences, where+" cannot work as it is written: "+strings.Join(append([]string{flaw.Message}, flaw.Help...), "; "))
 		}
 	}
 	return sentences

@@ -102,7 +102,7 @@ func (a *Answer[T]) Silence() string {
 	case r.Status.SampleError != "":
 		reason = "the queue manager does not answer its daemon: " + clip(r.Status.SampleError)
 	case a.ActiveMissing():
-		reason = "the daemon waits, and no acting daemon answers"
+		reason = "this daemon does not act, and no acting daemon answers"
 	default:
 		return ""
 	}

@@ -42,7 +42,7 @@ func TestTable_CombinesDaemonsOfOneQueueManager(t *testing.T) {
 		{daemon("QM2", ""), daemon("QM2", ""), true, "acts (mq2a)|0|0|the daemon on mq2b acts too"},
 		{daemon("QM2", ""), daemon("QM2", standby+`,"rules":{"revision":"b"}`), true, "acts (mq2a)|0|0|the daemon on mq2b has other rules (b)"},
 		{daemon("QM2", standby), daemon("QM2", standby), false, "stands by (mq2a)|-|-|mq2a.example.com:9420: the daemon stands by, and no daemon answers for the active host"},
-		{daemon("QM2", waits), down, false, "waits (mq2a)|-|-|mq2b.example.com:9420: 502 Bad Gateway; mq2a.example.com:9420: the daemon waits, and no acting daemon answers"},
+		{daemon("QM2", waits), down, false, "waits (mq2a)|-|-|mq2b.example.com:9420: 502 Bad Gateway; mq2a.example.com:9420: this daemon does not act, and no acting daemon answers"},
 		{daemon("QM2", `,"sample_error":"2059"`), daemon("QM2", standby), false, "acts (mq2a)|-|-|mq2a.example.com:9420: the queue manager does not answer its daemon: 2059"},
 		{daemon("QM2", `,"ready":false,"not_ready":"no sample"`), daemon("QM2", standby), false, "not ready (mq2a)|-|-|mq2a.example.com:9420: the daemon is not ready: no sample"},
 	} {

@@ -204,7 +204,7 @@ func checkMask(mask, place string) error {
 	case strings.ContainsFunc(mask, func(r rune) bool {
 		return r > 'z' || r < '%' || !strings.ContainsRune("*%._/0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz", r)
 	}):
-		return fmt.Errorf("%s is no name of a queue", place)
+		return fmt.Errorf("%s is not a valid queue name", place)
 	}
 	return nil
 }

@@ -89,7 +89,7 @@ func TestParse_InvalidCommandLines(t *testing.T) {
 		"-m +QMNAME+ -c C1 -q A":       "write the name itself",
 		"-m QM2 -c C1 -f none.txt":     "there is no file none.txt",
 		"-m QM2 -c C1 -q A stray":      "stray belongs to no option",
-		"-m QM2 -c C1 -q A:B":          "is no name of a queue",
+		"-m QM2 -c C1 -q A:B":          "is not a valid queue name",
 	} {
 		if _, err := Parse(strings.Fields(args), read); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", args, err, want)
