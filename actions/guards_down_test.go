@@ -31,7 +31,7 @@ func TestWhileDown_ProgramsAndWebhooks(t *testing.T) {
 		"ended":          {status: "ENDED", runs: 1, posts: 1},
 		"no key":         {status: "DOWN", noKey: true, posts: 1, reason: "lacks while_down"},
 		"standby":        {status: "STANDBY", posts: 1, reason: "another host"},
-		"standby daemon": {status: "DOWN", stoodBy: true, posts: 1, reason: "stood by"},
+		"standby daemon": {status: "DOWN", stoodBy: true, posts: 1, reason: "was on standby"},
 		"drained":        {status: "DOWN", drained: true, posts: 1, reason: "is drained"},
 		"refused":        {posts: 1, reason: "may be running"},
 		"hold":           {status: "DOWN", held: true, reason: "on hold by anna"},

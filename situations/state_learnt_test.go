@@ -88,14 +88,14 @@ func (b *outageBench) storeSample(sample *availabilitytest.Sample) {
 func TestNew_DropsALearntValueThatMakesNoSense(t *testing.T) {
 	t.Parallel()
 	for wrong, name := range map[string]string{
-		`"marks":{"period":-500000000}`:      "polling period -500ms",
-		`"marks":{"unselected messages":-1}`: "leftovers -1",
-		`"relapses":-1`:                      "relapses -1",
-		`"restarts":-1`:                      "restarts -1",
-		`"relapses":99`:                      "relapses 99",
-		`"trial":{"failures":-1}`:            "failed probations -1",
-		`"trial":{"failures":99}`:            "failed probations 99",
-		`"trial":{"waiting":-1}`:             "messages at the start of the probation -1",
+		`"marks":{"period":-500000000}`: "polling period -500ms",
+		`"marks":{"leftovers":-1}`:      "unselected messages -1",
+		`"relapses":-1`:                 "relapses -1",
+		`"restarts":-1`:                 "restarts -1",
+		`"relapses":99`:                 "relapses 99",
+		`"trial":{"failures":-1}`:       "failed probations -1",
+		`"trial":{"failures":99}`:       "failed probations 99",
+		`"trial":{"waiting":-1}`:        "messages at the start of the probation -1",
 	} {
 		b := newOutageBench(t, "")
 		b.want("1/0 0/1 0/2 0/3", ". . L !")

@@ -100,7 +100,7 @@ ssh() {
 }
 failed_at() { situationd explain situation QueueManagerNotRunning --data $top/mq$n -o jsonl | grep -o '"sampled[a-z_]*":"[^"]*"'; }
 outlast_alerts() {
-	await 'a drain explains' situationd explain situation QueueManagerNotRunning --data $top/mq$n
+	await 'is drained, so the situation' situationd explain situation QueueManagerNotRunning --data $top/mq$n
 	for _ in 1 2 3 4 5 6; do
 		local last=$(failed_at)
 		while [ "$(failed_at)" = "$last" ]; do sleep 0.5; done

@@ -571,7 +571,7 @@ func TestSeveral_Hold_CountsForAllDaemons(t *testing.T) {
 
 		s.with(func() { s.before = func(_, command string) bool { return !strings.Contains(command, "SITD.HOLD") } })
 		held, err = b.Hold("anna", apitype.HoldRequest{Queue: "Q", For: "2m"})
-		if err != nil || !strings.Contains(held.Note, "only here") {
+		if err != nil || !strings.Contains(held.Note, "only to this daemon") {
 			s.t.Fatal(held, err)
 		}
 		s.with(func() { s.before = nil })

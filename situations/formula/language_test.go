@@ -111,7 +111,7 @@ func TestLanguage_Refused(t *testing.T) {
 		`let t = {A: 1}; t[QUEUE]`:                                   "true or false",
 		`CURDEPTH > 1; IPPROCS == 0`:                                 "one condition",
 		`percent(CURDEPTH, MAXDEPTH) in 80..90`:                      "whole numbers",
-		`any(1..CURDEPTH, # == 3)`:                                   "only constants",
+		`any(1..CURDEPTH, # == 3)`:                                   "needs constants",
 		`any(1..999999999, # == 3)`:                                  "column 5: this list or text is too large",
 		`all(1..99, all(1..99, # > 0))`:                              "too large",
 		`let t = groupBy(1..140, #); len(merge(t, t, {A: PUT})) > 1`: "too large",

@@ -263,7 +263,7 @@ func TestRun_PlantedFault_FailsItsStep(t *testing.T) {
 		{"changed", "moving", "with properties arrived with another number of properties"},
 		{"kinds", "moving", "a reply moved and should not"},
 		{"reply", "a JMS message", `ReplyToQMgr is "QM3" instead of "QM2"`},
-		{"zone", "the time of a get", "1h0m0s old"},
+		{"zone", "the time of a get", "1h0m0s ago"},
 		{"commands", "failing commands", "counts as a success"},
 		{"list", "a long list", "comes back changed"},
 		{"text", "unusual text", "is read as attributes"},
