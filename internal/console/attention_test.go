@@ -97,7 +97,7 @@ func TestQueue_ShowsTheStatesOfItsInstances(t *testing.T) {
 	t.Parallel()
 	for want, status := range map[string]situations.ServiceStatus{
 		"It passes when a reader gets a message": onTrial, "unserved, on probation": onTrial, "The reader on QM2 is recovering.": catchingUp,
-		"busy, polls every 45s, 2 leftovers": {State: sample.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
+		"busy, polls every 45s, 2 unselected messages": {State: sample.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
 	} {
 		w := outage(t, ", redistribute: true", 0)
 		withReader(status)(&w.facts)
@@ -192,7 +192,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"no other instance is served", moves, 0, withService(noneServed), needsYou, incident.Remark{Code: incident.Spared}.Step("QM2").Text[1:]},
 		{"no other instance is served, and messages wait", moves, 5, withService(noneServed), needsYou, "no other instance would take them sooner"},
 		{"no other instance keeps up", backlog, 5, late(withReader(noneKeepsUp)), needsYou, incident.ReaderSlow.Step("QM2")},
-		{"on trial", moves, 0, withService(onTrial), good, "trial"},
+		{"on trial", moves, 0, withService(onTrial), good, "probation"},
 		{"messages wait in a trial", backlog, 5, withReader(onTrial), waiting, ""},
 		{"a reader hangs", moves, 5, withReader(hangs), needsYou, "redistribute: {backlog: true}"},
 		{"a reader hangs, with backlog", backlog, 5, withReader(hangs), waiting, ""},
@@ -221,7 +221,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			f.Unreported, f.Protection = []string{"QM3"}, []apitype.Protection{{Queue: "PAY", State: "protected"}}
 		}, good, "on QM3 is unknown here"},
 		{"a sample hangs", moves, 0, func(f *triage.Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
-		{"standby", "", 5, func(f *triage.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
+		{"standby", "", 5, func(f *triage.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "on standby"},
 		{"no items", moves, 0, func(f *triage.Facts) { f.Runner.Items = nil }, "Nothing is watched", ""},
 	} {
 		w := outage(t, c.keys, c.depth)

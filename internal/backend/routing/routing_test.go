@@ -125,7 +125,7 @@ func TestExplain_FollowsDefinitionsAndLevers(t *testing.T) {
 		{"QM2", "PLAIN", nil, shares{"QM2": 1}, ""},
 		{"QM2", "FAR", nil, shares{"QM9": 1}, "may resolve the name again"},
 		{"QM1", "PAY", nil, byWeight, "whether QM1 is a member"},
-		{"QM1", "PAY", []string{"QUEUE PAY/0/CLWLPRTY=0"}, without, "those of QM2 stand in"},
+		{"QM1", "PAY", []string{"QUEUE PAY/0/CLWLPRTY=0"}, without, "those of QM2 are used instead"},
 		{"QM3", "PAY", nil, shares{"QM3": 1}, "CLWLUSEQ on QM3"},
 	} {
 		x, err := queueManager(c.changes...).Explain(t.Context(), c.from, api.ExplainReq{Queue: c.queue})

@@ -114,10 +114,10 @@ func TestWriteMQSC_NamesCannotInjectCommands(t *testing.T) {
 func TestWriteMQSC_OnlyIfAllInstancesHave0(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(*PartQueue){
-		"a primary and its reserve":    func(q *PartQueue) { q.Instances[1].Priority = 3 },
-		"further instances":            func(q *PartQueue) { q.InstancesKnown = false },
-		"may have lowered it":          func(q *PartQueue) { q.Lowered = []int64{1} },
-		"no queue that needs a change": func(q *PartQueue) { q.Instances[0].Triggered = true },
+		"a primary and its backup instance": func(q *PartQueue) { q.Instances[1].Priority = 3 },
+		"further instances":                 func(q *PartQueue) { q.InstancesKnown = false },
+		"may have lowered it":               func(q *PartQueue) { q.Lowered = []int64{1} },
+		"no queue that needs a change":      func(q *PartQueue) { q.Instances[0].Triggered = true },
 		"DEFBIND is not NOTFIXED on QM2": func(q *PartQueue) {
 			q.Instances[0].Priority, q.Instances[1].Definition = 5, Definition{Priority: 5, DefBind: "OPEN"}
 		},

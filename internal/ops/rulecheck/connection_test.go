@@ -73,7 +73,7 @@ func TestCheckStops_MaxJobNeedsPermissionOnlyByHand(t *testing.T) {
 	}{
 		{"r.yaml", "uses max_job, which the configuration file has to allow", config.Config{QueueManager: config.QueueManager{Connect: config.Local}}},
 		{"r.yaml", "", config.Config{QueueManager: config.QueueManager{Connect: config.Local}, StopConnections: true}},
-		{"r.yaml", "uses max_job, which no rule may on IBM MQ", config.Config{QueueManager: config.QueueManager{Connect: config.MQI}}},
+		{"r.yaml", "uses max_job, which is not allowed on IBM MQ", config.Config{QueueManager: config.QueueManager{Connect: config.MQI}}},
 		{config.StoredRules, "", config.Config{QueueManager: config.QueueManager{Connect: config.Local}}},
 		{config.StoredRules, "", config.Config{QueueManager: config.QueueManager{Connect: config.MQI}}}, // a gateway stores every rule
 	} {
