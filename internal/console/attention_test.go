@@ -221,7 +221,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			f.Unreported, f.Protection = []string{"QM3"}, []apitype.Protection{{Queue: "PAY", State: "protected"}}
 		}, good, "on QM3 is unknown here"},
 		{"a sample hangs", moves, 0, func(f *triage.Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
-		{"standby", "", 5, func(f *triage.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "on standby"},
+		{"standby", "", 5, func(f *triage.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
 		{"no items", moves, 0, func(f *triage.Facts) { f.Runner.Items = nil }, "Nothing is watched", ""},
 	} {
 		w := outage(t, c.keys, c.depth)

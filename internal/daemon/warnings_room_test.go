@@ -37,7 +37,7 @@ func TestEngineRoom(t *testing.T) {
 			var codes []string
 			new(engineRoom).warn(t.Context(), link, time.Now(), func(code, _, format string, args ...any) {
 				codes = append(codes, code)
-				if text := fmt.Sprintf(format, args...); code == "memory-full" && !strings.Contains(text, "queue Q holds") {
+				if text := fmt.Sprintf(format, args...); code == "memory-full" && !strings.Contains(text, "queue Q uses") {
 					t.Errorf("the warning lacks the queue: %s", text)
 				}
 			})

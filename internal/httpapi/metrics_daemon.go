@@ -46,7 +46,7 @@ func OwnFamilies(s apitype.Status, c Counts) []Family {
 			one("last_sample_timestamp_seconds", "Time of the last answer of the queue manager.", Gauge, seconds(c.LastSample)),
 			one("last_sample_duration_seconds", "Duration of the last sample.", Gauge, c.SampleSeconds))
 	}
-	warned := Family{Name: "situationd_warnings", Help: "1 for each warning that status shows.", Labels: []string{"code", "situation"}}
+	warned := Family{Name: "situationd_warnings", Help: "1 for each warning that status shows, except caller-refused and older-release.", Labels: []string{"code", "situation"}}
 	for i, w := range s.Warnings {
 		isRepeated := slices.ContainsFunc(s.Warnings[:i], func(o apitype.Warning) bool { return o.Code == w.Code && o.Situation == w.Situation })
 		if !isRepeated && !catalog.KindOf(w.Code).IsNote {

@@ -69,7 +69,7 @@ func headlineOf(j *Judgement, incidents []incident.Incident) Headline {
 	waiting, doubt := waitingUnserved(j.Items), j.doubt()
 	switch {
 	case j.Standby:
-		h.Text, h.More = j.QMgr+" is active on another host", "This daemon is on standby. Only the daemon on that host knows the state of the queues."
+		h.Text, h.More = j.QMgr+" is active on another host", "This daemon stands by. Only the daemon on that host knows the state of the queues."
 		return h
 	case j.stoppedAfterDrain():
 		h.Text = j.QMgr + " is drained, and does not answer"
