@@ -14,7 +14,7 @@ situations:
   - name: TogglePut
     watch: {queue: EXAMPLE.PUT, cluster: C1}
     formula: IPPROCS == 0 and CURDEPTH > 0   # no reader, and messages wait
-    recovery: IPPROCS > 0                    # an emptied queue alone does not end the outage
+    recovery: IPPROCS > 0                    # the outage ends only when a reader returns
     sample: 1s
     actions: [{put: DISABLED}, {redistribute: true}]   # once for each outage
     on_clear: revert

@@ -92,7 +92,8 @@ func unprotectOn(ctx context.Context, d *estate.Daemon, request apitype.Unprotec
 		o.note("no stored rule matches")
 	}
 	if len(answer.Lowered) > 0 {
-		o.fail(d, cmdutil.ExitFailed, "%s is not restored yet; situationd actions shows the reason", wording.List(answer.Lowered, maxNamed))
+		o.fail(d, cmdutil.ExitFailed, "%s is not restored yet; situationd actions shows the reason. Run no ALTER before the restore, or the restored instance will outrank the others",
+			wording.List(answer.Lowered, maxNamed))
 	}
 }
 

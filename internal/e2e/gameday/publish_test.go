@@ -47,7 +47,7 @@ var publishedOutages = []publishedOutage{
 	{"21b", "A reader dies; the other is overloaded"},
 	{"4a", "All readers die"},
 	{"39", "Threads die; requests expire after 10 s"},
-	{"103g", "The same on every instance"},
+	{"103g", "Threads die in every reader"},
 	{"36a", "Three of four readers stall for 45 s"},
 	{"38", "No fault: jobs take up to five minutes"},
 }
