@@ -46,8 +46,8 @@ var publishedOutages = []publishedOutage{
 	{"37", "No fault: readers poll every 45 s"},
 	{"21b", "A reader dies; the other is overloaded"},
 	{"4a", "All readers die"},
-	{"39", "Threads die; requests expire after 10 s"},
-	{"103g", "Threads die in every reader"},
+	{"39", "One reader is overloaded; requests expire"},
+	{"103g", "All readers are overloaded; requests expire"},
 	{"36a", "Three of four readers stall for 45 s"},
 	{"38", "No fault: jobs take up to five minutes"},
 }
