@@ -27,7 +27,7 @@ situations:
     # The messages that the reader has got count as backed out. To move them too, write redistribute: {backed_out: true}.
     actions: [{put: DISABLED}, {redistribute: true}]
     on_clear: revert
-    alert: {severity: critical, summary: "${QUEUE} is open for input, but nobody reads it"}
+    alert: {severity: critical, summary: "${QUEUE} is open for input, but no application reads it"}
 
   - name: ReaderTooSlow
     description: Messages are read, but more arrive.
