@@ -23,10 +23,10 @@ func (r *run) failingCommands(ctx context.Context) (string, error) {
 		_, err := r.Site.Command(ctx, text)
 		switch {
 		case err == nil && strings.HasPrefix(text, "DEFINE"):
-			return "", fmt.Errorf("%s counts as a success, although the queue exists", text)
+			return "", fmt.Errorf("%s was reported as a success, but should have failed because the local queue exists", text)
 		case err == nil: // some releases report a queue of another type as missing
 		case !messageID.MatchString(err.Error()):
-			return "", fmt.Errorf("%s fails without a message of the queue manager: %w", text, err)
+			return "", fmt.Errorf("%s failed without an AMQ message from the queue manager: %w", text, err)
 		default:
 			ids = append(ids, messageID.FindString(err.Error()))
 		}
@@ -79,14 +79,14 @@ func (r *run) text(ctx context.Context) (string, error) {
 // manyQueues measures a sample of many queues.
 func (r *run) manyQueues(ctx context.Context) (string, error) {
 	if r.Queues <= 0 {
-		return "", skip("name their number with --queues 5000")
+		return "", skip("to run this step, give a number of queues, such as --queues 5000")
 	}
 	for i := range r.Queues {
 		if err := r.create(ctx, object{r.Site, "QLOCAL", manyPrefix + strconv.Itoa(i)}, ""); err != nil {
 			return "", err
 		}
 	}
-	err := r.until(ctx, "all sampled", func() (bool, string) {
+	err := r.until(ctx, "a sample of all queues", func() (bool, string) {
 		seen := 0
 		for i := range r.Queues {
 			if _, ok := r.Daemon.Queue(manyPrefix + strconv.Itoa(i)); ok {

@@ -67,7 +67,7 @@ func roundedUp(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds(
 
 // judgeDelay returns the description of a change, as an error if it took too long.
 func (o *Options) judgeDelay(change string, d delays) (string, error) {
-	text := change + " showed " + d.text
+	text := change + " was visible " + d.text
 	if d.longest > slowestChange {
 		return o.tooSlow(fmt.Sprintf("%s, but the daemon waits only %s", text, slowestChange))
 	}

@@ -227,16 +227,16 @@ func TestRun_QueueManagerBreaksAnAssumption_StepFails(t *testing.T) {
 		{"a reader that waits", "HSTATE=ACTIVE", "makes no call shows HSTATE(ACTIVE)"},
 		{"a second daemon is locked out", "no lock", "for exclusive input"},
 		{"a second daemon is locked out", "both act", "the second daemon acts"},
-		{"senders avoid priority 0", "priority ignored", "not avoided"},
-		{"an open handle follows the lowering", "CLWLUSEQ is read at the open", "although a new one follows: 0 of 10"},
+		{"senders avoid priority 0", "priority ignored", "waiting for puts to avoid the lowered instance"},
+		{"an open handle follows the lowering", "CLWLUSEQ is read at the open", "as those on a new handle do: 0 of 10"},
 		{"a message in hand", "MSGAGE skips a message in hand", "2s before an uncommitted get, and 0s after it"},
-		{"the weight of QTIME", "QTIME is a long average", "weighs less than 1/8"},
+		{"the weight of QTIME", "QTIME is a long average", "weight in QTIME is less than 1/8"},
 		{"the weight of QTIME", "QTIME=,", "QTIME has no value"},
 		{"MONQ under an open reader", "MSGAGE needs a new open", "MSGAGE does not appear"},
 		{"MONQ under an open reader", "LGETTIME needs a new open", "LGETTIME ignores the gets"},
-		{"suspending and resuming", "senders ignore a suspension", "not avoided: 0 of 10"},
-		{"local puts while suspended", "a suspension steers local puts", "not local with CLWLUSEQ(ANY): 0 of 10"},
-		{"local puts while suspended", "a suspension pins local puts", "not sent elsewhere by CLWLPRTY(0): 0 of 10"},
+		{"suspending and resuming", "senders ignore a suspension", "waiting for puts to avoid the suspended queue manager: 0 of 10"},
+		{"local puts while suspended", "a suspension steers local puts", "waiting for puts to stay local with CLWLUSEQ(ANY): 0 of 10"},
+		{"local puts while suspended", "a suspension pins local puts", "waiting for puts to avoid the instance with CLWLPRTY(0): 0 of 10"},
 		{"the cost of the quick check", "slow pulse", "takes 300ms; above 250ms"},
 		{"bound opens take turns", "same binding", "200 bound opens"},
 		{"moving beside a reader", "no second reader", "0 of 3 messages arrived MQRC_OBJECT_IN_USE"},
@@ -261,7 +261,7 @@ func TestRun_IgnoreSpeed_PassesSlowStepsWithTheirFindings(t *testing.T) {
 		s.ignoreSpeed = true
 		steps := s.run(t.Context(), "a published priority", "suspending and resuming", "the cost of the quick check")
 		wantStep(t, steps[1], Passed, "but the daemon waits only 10s (--ignore-speed)")
-		wantStep(t, steps[2], Passed, "but the daemon waits only 10s (--ignore-speed); a sender on QM3 avoided QM2")
+		wantStep(t, steps[2], Passed, "but the daemon waits only 10s (--ignore-speed); an application's puts on QM3 avoided QM2")
 		wantStep(t, steps[3], Passed, "takes 300ms; above 250ms it cannot run often enough (--ignore-speed)")
 	})
 }
@@ -270,7 +270,7 @@ func TestRun_IgnoreSpeed_OtherFaultsStillFail(t *testing.T) {
 	t.Parallel()
 	withTestCluster(t, "senders ignore a suspension", func(t *testing.T, s *testCluster) {
 		s.ignoreSpeed = true
-		wantStep(t, s.run(t.Context(), "suspending and resuming")[1], Failed, "after 1m0s not avoided")
+		wantStep(t, s.run(t.Context(), "suspending and resuming")[1], Failed, "after 1m0s waiting for puts to avoid the suspended queue manager")
 	})
 }
 

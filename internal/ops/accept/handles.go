@@ -36,13 +36,13 @@ func (r handles) waitingReader(ctx context.Context) (string, error) {
 		working, err = r.awaitState(ctx, "INACTIVE", "a reader that works on a message", "messages could move to a busy reader")
 		return err
 	})
-	return "an idle reader shows " + idle + " during its MQGET, and a working one " + working + "; to_idle needs this difference", err
+	return "an idle reader shows " + idle + " during its MQGET, and a working reader shows " + working + "; to_idle needs this difference", err
 }
 
 // awaitState waits until the reader of the status queue has an HSTATE, also for the daemon. It returns the states
 // of the reader's handle.
 func (r handles) awaitState(ctx context.Context, want, reader, consequence string) (shown string, err error) {
-	err = r.soon(ctx, "as assumed", func() (bool, string) {
+	err = r.soon(ctx, "the expected handle state", func() (bool, string) {
 		rows, displayErr := r.Site.Command(ctx, "DISPLAY QSTATUS('"+statusQueue+"') TYPE(HANDLE) OPENTYPE(INPUT) HSTATE ASTATE")
 		isAsking, daemonErr := r.Daemon.Asking(ctx, statusQueue)
 		if err := errors.Join(displayErr, daemonErr); err != nil {
@@ -75,7 +75,7 @@ func (r handles) killedReader(ctx context.Context) (string, error) {
 	queue := object{r.Site, "QLOCAL", statusQueue}
 	err := monitoring(r).withReader(ctx, func(conn local.Conn, h local.Handle) error {
 		if r.Site.Kill == nil {
-			return skip("the test's reader is a process of its own only with connect: mqi")
+			return skip("this step needs connect: mqi, to run its reader as a separate process")
 		}
 		if err := put(ctx, conn, statusQueue, persistent("in hand")); err != nil {
 			return err
@@ -83,14 +83,14 @@ func (r handles) killedReader(ctx context.Context) (string, error) {
 		if err := getOne(ctx, conn, h, mqi.MQGMO_SYNCPOINT); err != nil {
 			return err
 		}
-		if err := r.soon(ctx, "counted", queue.hasReaders(ctx, "1")); err != nil {
+		if err := r.soon(ctx, "the reader to open the queue", queue.hasReaders(ctx, "1")); err != nil {
 			return err
 		}
 		killedAt := time.Now()
 		if err := r.Site.Kill(conn); err != nil {
 			return err
 		}
-		err := r.until(ctx, "gone", queue.hasReaders(ctx, "0"))
+		err := r.until(ctx, "the killed reader's handle to close", queue.hasReaders(ctx, "0"))
 		lingered = time.Since(killedAt)
 		return err
 	})

@@ -193,9 +193,9 @@ func (r jms) movedMessage(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text := "it arrived with the same body, Format, CCSID, Encoding and ReplyTo, and the same values in the folders mcd, jms and usr"
+	text := "the message arrived with the same body, Format, CCSID, Encoding and ReplyTo, and the same values in the folders mcd, jms and usr"
 	if !bytes.Equal(sent.Body, arrived.Body) {
-		text += "; its RFH2 has other bytes"
+		text += "; its RFH2 is not identical byte for byte"
 	}
 	return text, compareJMS(sent, arrived)
 }
@@ -206,7 +206,7 @@ func (r jms) awaitMessage(ctx context.Context, there local.Conn, id mqi.MsgId) (
 	if r.Other.ParsesRFH2 {
 		options |= propertiesInRFH2
 	}
-	err = r.until(ctx, "on "+r.Other.Name, func() (bool, string) {
+	err = r.until(ctx, "the message on "+r.Other.Name, func() (bool, string) {
 		list, err := read(ctx, there, moveQueue, mqi.MQOO_INPUT_SHARED, options)
 		if err != nil {
 			return false, err.Error()

@@ -61,7 +61,7 @@ func (r monitoring) underReader(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", errors.Join(err, setMonQ("MEDIUM")) // for the next steps
 	}
-	return "MSGAGE and LGETTIME appear without a new open", nil
+	return "MSGAGE and LGETTIME appear without the reader reopening the queue", nil
 }
 
 // showsAgeAndGet checks that the status shows the age of a new message, and then its get through a handle.
@@ -70,7 +70,7 @@ func (r monitoring) showsAgeAndGet(ctx context.Context, conn local.Conn, h local
 		return err
 	}
 	var aged queueStatus
-	err := r.soon(ctx, "measured", func() (bool, string) {
+	err := r.soon(ctx, "a value of MSGAGE", func() (bool, string) {
 		var err error
 		if aged, err = r.status(ctx); err != nil {
 			return false, err.Error()
@@ -85,7 +85,7 @@ func (r monitoring) showsAgeAndGet(ctx context.Context, conn local.Conn, h local
 	}
 	after, err := r.status(ctx)
 	if err == nil && after.lastGet == aged.lastGet {
-		return errors.New("LGETTIME ignores the gets of a reader that has opened the queue before")
+		return errors.New("LGETTIME ignores the gets of a reader that opened the queue before MONQ was turned on")
 	}
 	return err
 }
@@ -105,7 +105,7 @@ func (r monitoring) messageInHand(ctx context.Context) (string, error) {
 	case c.after.age < max(c.aged.age, time.Second):
 		return "", fmt.Errorf("MSGAGE shows %s before an uncommitted get, and %s after it", c.aged.age, c.after.age)
 	}
-	return "MSGAGE counts it until the commit", nil
+	return "MSGAGE counts a message until its get is committed", nil
 }
 
 const (
@@ -142,11 +142,11 @@ func (r monitoring) queueTimeWeight(ctx context.Context) (string, error) {
 	}
 	const rounding = time.Millisecond
 	if after-before+rounding < (visibleAge-before)/leastWeight {
-		return "", fmt.Errorf("a message that waited %s changed QTIME from %s to %s, so it weighs less than 1/%d",
+		return "", fmt.Errorf("a message that waited %s changed QTIME from %s to %s, so its weight in QTIME is less than 1/%d",
 			visibleAge, before.Round(rounding), after.Round(rounding), leastWeight)
 	}
 	weight := float64(after-before) / float64(visibleAge-before)
-	return fmt.Sprintf("the latest message weighs %.0f %%; the daemon needs 1/%d", min(100*weight, 100), leastWeight), nil
+	return fmt.Sprintf("the latest message has a weight of %.0f %% in QTIME; the daemon needs at least 1/%d", min(100*weight, 100), leastWeight), nil
 }
 
 // passThrough puts a message to the status queue, and gets it after a time.

@@ -39,9 +39,9 @@ func (r *run) canMove() error {
 	case !r.Moves:
 		return skip("this kind of connection moves no messages")
 	case r.Other == nil:
-		return skip("name the configuration file of another queue manager in the cluster with --other FILE")
+		return skip("to run this step, name the configuration file of another queue manager in the cluster with --other FILE")
 	case r.Site.Connect == nil || r.Other.Connect == nil:
-		return skip("the test itself has to put and get messages on both queue managers: connect: mqi")
+		return skip("this step puts and gets messages on both queue managers, so both need connect: mqi")
 	}
 	return nil
 }
@@ -67,7 +67,7 @@ func (r *run) connect(ctx context.Context) (p pair, end func(), err error) {
 
 // awaitInstance waits until the daemon knows the other instance of a queue.
 func (r *run) awaitInstance(ctx context.Context, queue string) error {
-	return r.until(ctx, "the instance on "+r.Other.Name+" known", func() (bool, string) {
+	return r.until(ctx, "the instance on "+r.Other.Name, func() (bool, string) {
 		q, _ := r.Daemon.Queue(queue)
 		return q.Instances > 0, "the daemon knows no other instance " + r.Daemon.Trouble(queue)
 	})
@@ -110,9 +110,9 @@ func (r *run) moving(ctx context.Context) (string, error) {
 	if len(wrong) > 0 {
 		return "", errors.New(strings.Join(wrong, "; "))
 	}
-	text := fmt.Sprintf("%d messages with their context and properties", len(there))
+	text := fmt.Sprintf("%d messages moved with their context and properties", len(there))
 	if len(here) > 0 {
-		text += "; stayed: " + strings.Join(r.staying(), ", ")
+		text += "; these stayed, as intended: " + strings.Join(r.staying(), ", ")
 	}
 	return text, nil
 }
@@ -135,16 +135,16 @@ func (r *run) compare(sent map[mqi.MsgId]*local.Message, here, there []*local.Me
 		stayed, moved := which(here), which(there)
 		switch stays := k.stays || (k.strict && r.Strict); {
 		case stayed == nil && moved == nil:
-			wrong = append(wrong, k.name+" is lost")
+			wrong = append(wrong, "the test message '"+k.name+"' is lost")
 		case stayed != nil && moved != nil:
-			wrong = append(wrong, k.name+" is there twice")
+			wrong = append(wrong, "the test message '"+k.name+"' is duplicated")
 		case stays && moved != nil:
-			wrong = append(wrong, k.name+" moved and should not")
+			wrong = append(wrong, "the test message '"+k.name+"' moved, but should have stayed")
 		case !stays && moved == nil:
-			wrong = append(wrong, k.name+" did not move")
+			wrong = append(wrong, "the test message '"+k.name+"' did not move")
 		case moved != nil:
 			if d := changed(sent[moved.MD.MsgId], moved); d != "" {
-				wrong = append(wrong, k.name+" arrived with another "+d)
+				wrong = append(wrong, "the test message '"+k.name+"' arrived with a different "+d)
 			}
 		}
 	}
@@ -224,13 +224,13 @@ func (r *run) setPut(ctx context.Context, value string) error {
 	if _, err := r.Site.Command(ctx, "ALTER QLOCAL('"+moveQueue+"') PUT("+value+")"); err != nil {
 		return err
 	}
-	return r.until(ctx, "published", queueRecord(r.Site, moveQueue, "PUT").shows(ctx, r.Site, value))
+	return r.until(ctx, "the cluster to show the new PUT value", queueRecord(r.Site, moveQueue, "PUT").shows(ctx, r.Site, value))
 }
 
 // empty repeats the move until at most stay messages are left. The first attempts may not know the other
 // instance yet.
 func (r *run) empty(ctx context.Context, stay int) error {
-	return r.until(ctx, "moved", func() (bool, string) {
+	return r.until(ctx, "the messages to move", func() (bool, string) {
 		moved, err := r.Daemon.Move(ctx, moveQueue)
 		if err != nil {
 			return false, err.Error()
@@ -242,7 +242,7 @@ func (r *run) empty(ctx context.Context, stay int) error {
 // drain gets all messages from both instances. It returns fewer than total if some do not arrive in
 // time.
 func (r *run) drain(ctx context.Context, p pair, queue string, total int) (here, there []*local.Message, err error) {
-	late := r.until(ctx, "there", func() (bool, string) {
+	late := r.until(ctx, "the messages to arrive", func() (bool, string) {
 		a, errHere := takeAll(ctx, p.here, queue)
 		b, errThere := takeAll(ctx, p.there, queue)
 		here, there = append(here, a...), append(there, b...)
@@ -285,7 +285,7 @@ func read(ctx context.Context, conn local.Conn, queue string, open, get int32) (
 func (r *run) movingAlias(ctx context.Context) (string, error) {
 	const count = 3
 	if !r.Strict {
-		return "", skip("only IBM MQ needs the name of the other queue manager for that")
+		return "", skip("this step applies only to IBM MQ, where such a move must name the other queue manager")
 	}
 	p, end, err := r.connect(ctx)
 	if err != nil {
@@ -301,7 +301,7 @@ func (r *run) movingAlias(ctx context.Context) (string, error) {
 		}
 	}
 	refused := false
-	err = r.until(ctx, "moved", func() (bool, string) {
+	err = r.until(ctx, "the messages to move", func() (bool, string) {
 		moved, err := r.Daemon.MoveAlias(ctx, aliasQueue)
 		if err != nil {
 			return false, err.Error()
@@ -317,9 +317,9 @@ func (r *run) movingAlias(ctx context.Context) (string, error) {
 	}
 	here, there, err := r.drain(ctx, p, baseQueue, count)
 	if err == nil && (len(here) > 0 || len(there) != count) {
-		err = fmt.Errorf("of %d messages %d arrived, and %d are here", count, len(there), len(here))
+		err = fmt.Errorf("of %d messages %d arrived, and %d are still on the local queue", count, len(there), len(here))
 	}
-	return fmt.Sprintf("%d messages are behind the alias on %s", count, r.Other.Name), err
+	return fmt.Sprintf("%d messages arrived on the alias's target queue on %s", count, r.Other.Name), err
 }
 
 const many = 500
@@ -327,7 +327,7 @@ const many = 500
 // killed kills the daemon's helper during a move, and checks that no message is lost or duplicated.
 func (r *run) killed(ctx context.Context) (string, error) {
 	if !r.Helper {
-		return "", skip("this kind of connection has no helper")
+		return "", skip("this kind of connection has no helper process")
 	}
 	p, end, err := r.connect(ctx)
 	if err != nil {
@@ -349,7 +349,7 @@ func (r *run) killed(ctx context.Context) (string, error) {
 		defer close(moved)
 		_, _ = r.Daemon.Move(ctx, moveQueue) // the run may fail; only the messages count
 	}()
-	err = r.until(ctx, "under way", func() (bool, string) {
+	err = r.until(ctx, "the move to begin", func() (bool, string) {
 		row, err := attributes(ctx, r.Site, moveQueue, "CURDEPTH")
 		if err != nil {
 			return false, err.Error()
@@ -366,7 +366,7 @@ func (r *run) killed(ctx context.Context) (string, error) {
 	case err != nil:
 		return "", err
 	case helpers == 0:
-		return "", errors.New("no helper runs")
+		return "", errors.New("no helper process is running")
 	}
 	if err := r.empty(ctx, 0); err != nil {
 		return "", err
@@ -387,7 +387,7 @@ func (r *run) killed(ctx context.Context) (string, error) {
 		}
 	}
 	if lost+doubled > 0 {
-		return "", fmt.Errorf("of %d messages %d are lost and %d there twice", many, lost, doubled)
+		return "", fmt.Errorf("of %d messages %d are lost and %d are duplicated", many, lost, doubled)
 	}
-	return fmt.Sprintf("%d messages, none lost, none twice", many), nil
+	return fmt.Sprintf("%d messages, none lost, none duplicated", many), nil
 }

@@ -202,7 +202,7 @@ func (r *run) remove(ctx context.Context) (string, error) {
 		errs = append(errs, deleteRecords(deleting, r.Site))
 	}
 	if len(open) > 0 {
-		return "still open, as a receiving channel keeps its queues: " + strings.Join(open, ", ") +
+		return "not deleted, because a receiving channel keeps them open: " + strings.Join(open, ", ") +
 			"; these objects are in no cluster, and the next test reuses or deletes them", errors.Join(errs...)
 	}
 	return "nothing of the test is left", errors.Join(errs...)

@@ -87,15 +87,17 @@ func (r *run) remoteSender(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if err := r.until(ctx, "in use before the lowering", s.reaches(ctx, r.Site, 1)); err != nil {
+	if err := r.until(ctx, "puts to reach the instance before it is lowered", s.reaches(ctx, r.Site, 1)); err != nil {
 		return "", fmt.Errorf("%w; check SUSPEND, and the state, CLWLRANK and CLWLPRTY of the cluster channels", err)
 	}
-	err = r.whileLowered(ctx, func() error { return r.until(ctx, "avoided", s.reaches(ctx, r.Other, routePuts)) })
+	err = r.whileLowered(ctx, func() error {
+		return r.until(ctx, "puts to avoid the lowered instance", s.reaches(ctx, r.Other, routePuts))
+	})
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("a sender on %s left %s at CLWLPRTY(0), and came back", r.Other.Name, r.Site.Name),
-		r.until(ctx, "in use again", s.reaches(ctx, r.Site, 1))
+	return fmt.Sprintf("an application's puts on %s avoided %s while its instance had CLWLPRTY(0), and reached it again after the restore", r.Other.Name, r.Site.Name),
+		r.until(ctx, "puts to reach the restored instance", s.reaches(ctx, r.Site, 1))
 }
 
 // localSender checks that a handle opened under CLWLUSEQ(LOCAL) stops using the local instance once it is
@@ -113,7 +115,7 @@ func (r *run) localSender(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if err := r.until(ctx, "local before the lowering", old.reaches(ctx, r.Site, routePuts)); err != nil {
+	if err := r.until(ctx, "puts to stay local before the instance is lowered", old.reaches(ctx, r.Site, routePuts)); err != nil {
 		return "", err
 	}
 	err = r.whileLowered(ctx, func() error {
@@ -121,16 +123,16 @@ func (r *run) localSender(ctx context.Context) (string, error) {
 		if err != nil {
 			return err
 		}
-		if err := r.until(ctx, "followed by a new handle", fresh.reaches(ctx, r.Other, routePuts)); err != nil {
+		if err := r.until(ctx, "puts on a new handle to avoid the lowered instance", fresh.reaches(ctx, r.Other, routePuts)); err != nil {
 			return err
 		}
-		return r.soon(ctx, "followed by the open handle, although a new one follows", old.reaches(ctx, r.Other, routePuts))
+		return r.soon(ctx, "puts on the open handle to avoid the lowered instance, as those on a new handle do", old.reaches(ctx, r.Other, routePuts))
 	})
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("a sender on %s changed to %s at CLWLUSEQ(ANY), and came back", r.Site.Name, r.Other.Name),
-		r.soon(ctx, "local again", old.reaches(ctx, r.Site, routePuts))
+	return fmt.Sprintf("an application's puts on %s went to %s while the local instance was lowered, and stayed local again after the restore", r.Site.Name, r.Other.Name),
+		r.soon(ctx, "puts to stay local after the restore", old.reaches(ctx, r.Site, routePuts))
 }
 
 // boundOpens checks that an open with MQOO_BIND_ON_OPEN advances the balancing, even without a put.
@@ -155,7 +157,7 @@ func (r *run) boundOpens(ctx context.Context) (string, error) {
 		}
 		chosen[opened.ResolvedQMgrName] = true
 		if chosen[r.Site.Name] && chosen[r.Other.Name] {
-			return fmt.Sprintf("%d opens without a put chose both instances", i+1), nil
+			return fmt.Sprintf("%d opens with MQOO_BIND_ON_OPEN were spread over both instances, without any put", i+1), nil
 		}
 	}
 	s, err := openSender(ctx, p.here, bindQueue)

@@ -226,7 +226,7 @@ func (r *run) within(ctx context.Context, patience time.Duration, what string, m
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-limit.C:
-			return fmt.Errorf("after %s not %s: %s", patience, what, seen)
+			return fmt.Errorf("timed out after %s waiting for %s: %s", patience, what, seen)
 		case <-look.C:
 		}
 	}

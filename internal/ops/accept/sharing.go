@@ -24,7 +24,7 @@ func (r *run) secondDaemon(ctx context.Context) (text string, err error) {
 	if !r.Records {
 		return "", skip("the embedded engine has one daemon, which locks its data folder")
 	}
-	if err := r.until(ctx, "acting", func() (bool, string) { why := r.Daemon.Inactive(); return why == "", why }); err != nil {
+	if err := r.until(ctx, "the first daemon to act", func() (bool, string) { why := r.Daemon.Inactive(); return why == "", why }); err != nil {
 		return "", err
 	}
 	if text, err = r.lockIsHeld(ctx); err != nil {
@@ -45,12 +45,12 @@ func (r *run) secondDaemon(ctx context.Context) (text string, err error) {
 			return "", errors.New("the second daemon acts, although the first one runs")
 		}
 	}
-	return fmt.Sprintf("it waited for %d samples; %s", lockedOutSamples, text), nil
+	return fmt.Sprintf("the second daemon did not act during %d samples; %s", lockedOutSamples, text), nil
 }
 
 // lockIsHeld checks that the queue manager refuses a second exclusive open of the daemon's lock.
 func (r *run) lockIsHeld(ctx context.Context) (text string, err error) {
-	text = "the namelist " + lockQueue + " alone decides"
+	text = "the namelist " + lockQueue + " is the only lock"
 	if r.Site.Connect == nil {
 		return text, nil
 	}
@@ -62,7 +62,7 @@ func (r *run) lockIsHeld(ctx context.Context) (text string, err error) {
 		case reason == mqi.MQRC_OBJECT_IN_USE:
 			text = "the queue " + lockQueue + " is locked"
 		case reason == mqi.MQRC_NOT_AUTHORIZED, reason == mqi.MQRC_UNKNOWN_OBJECT_NAME: // the daemon works without the lock
-			text += ", since its queue gives " + reason.Error()
+			text += ", because opening the queue of that name fails with " + reason.Error()
 		default:
 			return err
 		}
@@ -102,7 +102,7 @@ func (r *run) moveBehind(ctx context.Context, reader, there local.Conn, behind i
 		return err
 	}
 	moved, arrived := 0, 0
-	err = r.until(ctx, "moved", func() (bool, string) {
+	err = r.until(ctx, "the messages to move", func() (bool, string) {
 		var last Moved
 		var err error
 		if moved < behind {

@@ -109,7 +109,7 @@ func (r *run) uncommittedPuts(ctx context.Context) (string, error) {
 	case c.after.age >= visibleAge:
 		return "", fmt.Errorf("MSGAGE still shows %s after the puts were backed out", c.after.age)
 	}
-	text := "CURDEPTH and UNCOM count them, LGETTIME does not; " + c.ageText() + " them, and the daemon works either way"
+	text := "CURDEPTH and UNCOM count uncommitted puts, and LGETTIME does not; " + c.ageText() + " them, and the daemon works either way"
 	if c.aged.uncommitted == "YES" {
 		text += "; UNCOM(YES) hides their number, so a long transaction can look like a reader that hangs"
 	}
@@ -130,7 +130,7 @@ func (r *run) browsing(ctx context.Context) (string, error) {
 	case c.after.age < max(c.aged.age, time.Second):
 		return "", fmt.Errorf("MSGAGE shows %s before a browse and %s after it, for a message that has waited %s", c.aged.age, c.after.age, visibleAge)
 	}
-	return "it changes neither LGETTIME nor MSGAGE", nil
+	return "a browse changes neither LGETTIME nor MSGAGE", nil
 }
 
 // expiry checks that removing an expired message does not count as a get, and resets MSGAGE. A browse makes
@@ -150,5 +150,5 @@ func (r *run) expiry(ctx context.Context) (string, error) {
 	case c.after.depth != "0" || c.after.age >= visibleAge:
 		return "", fmt.Errorf("an expired message still counts after a browse: CURDEPTH(%s), MSGAGE %s", c.after.depth, c.after.age)
 	}
-	return "its removal does not change LGETTIME, and ends its age; " + c.ageText() + " it until then", nil
+	return "removing an expired message does not change LGETTIME, and leaves no MSGAGE; " + c.ageText() + " the message until it is removed", nil
 }

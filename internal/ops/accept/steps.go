@@ -89,7 +89,7 @@ func (r *run) define(ctx context.Context) (string, error) {
 
 // awaitSample waits for the first sample of a daemon.
 func (r *run) awaitSample(ctx context.Context, d Daemon) error {
-	return r.until(ctx, "sampled", func() (bool, string) {
+	return r.until(ctx, "the daemon's first sample", func() (bool, string) {
 		_, ok := d.Queue(lowerQueue)
 		return ok, "the daemon doesn't know " + lowerQueue + " " + d.Trouble(lowerQueue)
 	})
@@ -171,7 +171,7 @@ func (r *run) reading(ctx context.Context) (string, error) {
 	if err := conn.Close(ctx, reader, 0); err != nil {
 		return "", err
 	}
-	return "3 messages and a reader came and went", r.sees(ctx, 0, 0)
+	return "the daemon saw 3 messages and a reader appear and disappear", r.sees(ctx, 0, 0)
 }
 
 func (r *run) sees(ctx context.Context, depth, readers int) error {
@@ -213,7 +213,7 @@ func (r *run) restoring(ctx context.Context) (string, error) {
 // takeover checks that a daemon without state restores the values that another one lowered.
 func (r *run) takeover(ctx context.Context) (string, error) {
 	if !r.Records {
-		return "", skip("the embedded engine keeps no records; its daemon's state lies beside its data")
+		return "", skip("the daemon keeps no records in an embedded queue manager; it stores its state beside that queue manager's data")
 	}
 	if err := r.lower(ctx); err != nil {
 		return "", err
@@ -221,13 +221,13 @@ func (r *run) takeover(ctx context.Context) (string, error) {
 	if err := errors.Join(r.Daemon.Stop(), r.Daemon.Start(ctx, r.rules, true)); err != nil {
 		return "", err
 	}
-	return "with nothing but the records in " + r.Site.Name, r.restore(ctx)
+	return "restored from nothing but the records in " + r.Site.Name, r.restore(ctx)
 }
 
 // restarted checks that lowered values survive a restart of the queue manager, and are restored.
 func (r *run) restarted(ctx context.Context) (string, error) {
 	if r.Restart == nil {
-		return "", skip("name the command with --restart COMMAND")
+		return "", skip("to run this step, give a command that restarts the queue manager with --restart COMMAND")
 	}
 	if err := r.lower(ctx); err != nil {
 		return "", err
@@ -239,7 +239,7 @@ func (r *run) restarted(ctx context.Context) (string, error) {
 	if err := r.shows(ctx, lowerQueue, down...); err != nil {
 		return "", err
 	}
-	return "the lowered values stayed, and were restored; " + seen, r.restore(ctx)
+	return "the lowered values survived the restart, and were then restored; " + seen, r.restore(ctx)
 }
 
 // watchRestart runs the restart command, and returns the error that the daemon saw while the queue manager

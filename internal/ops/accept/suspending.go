@@ -34,7 +34,7 @@ func membershipCommand(verb, cluster string) string {
 // clusterToLeave returns the cluster in which the test may suspend the queue manager, or the reason to skip.
 func (r suspender) clusterToLeave(ctx context.Context) (string, error) {
 	if !r.Suspend {
-		return "", skip("allow it with --suspend, which also keeps other messages away from " + r.Site.Name)
+		return "", skip("to run this step, add --suspend; the suspension also keeps your applications' messages away from " + r.Site.Name)
 	}
 	if r.suspension != nil {
 		return "", skip(r.Site.Name + " could not be resumed after an earlier step")
@@ -46,7 +46,7 @@ func (r suspender) clusterToLeave(ctx context.Context) (string, error) {
 	var clusters []string
 	for _, row := range rows {
 		if row["SUSPEND"] != "NO" {
-			return "", skip(r.Site.Name + " was suspended in " + row["CLUSTER"] + " before, and the test leaves that alone")
+			return "", skip(r.Site.Name + " was already suspended in " + row["CLUSTER"] + ", and the test does not resume it")
 		}
 		clusters = append(clusters, row["CLUSTER"])
 	}
@@ -110,7 +110,7 @@ func (r suspender) resume(ctx context.Context) (sentAt time.Time, err error) {
 		_ = r.within(ctx, slowestChange-time.Since(s.sentAt), "suspended", value.shows(ctx, r.Site, "YES"))
 	}
 	accepted := false
-	err = r.until(ctx, "resumed", func() (bool, string) {
+	err = r.until(ctx, "RESUME QMGR to succeed", func() (bool, string) {
 		if !accepted { // a SIGTERM may also have ended the helper, so the first try may fail
 			sentAt = time.Now()
 			if _, err := r.Site.Command(ctx, command); err != nil {
@@ -144,11 +144,13 @@ func (r suspender) suspending(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if err := r.until(ctx, "in use before the suspension", s.reaches(ctx, r.Site, 1)); err != nil {
+		if err := r.until(ctx, "puts to reach the queue manager before it is suspended", s.reaches(ctx, r.Site, 1)); err != nil {
 			return "", err
 		}
-		isAvoided = func() error { return r.soon(ctx, "avoided", s.reaches(ctx, r.Other, routePuts)) }
-		senders = "; a sender on " + r.Other.Name + " avoided " + r.Site.Name + " meanwhile"
+		isAvoided = func() error {
+			return r.soon(ctx, "puts to avoid the suspended queue manager", s.reaches(ctx, r.Other, routePuts))
+		}
+		senders = "; an application's puts on " + r.Other.Name + " avoided " + r.Site.Name + " meanwhile"
 	}
 	out, back, err := r.whileSuspended(ctx, cluster, isAvoided)
 	if err != nil {
@@ -186,13 +188,13 @@ func (r suspender) localPutsWhileSuspended(ctx context.Context) (string, error) 
 			if err := (object{r.Site, "QLOCAL", routeQueue}).command(ctx, "ALTER", useQ); err != nil {
 				return err
 			}
-			if err := goesTo(r.Site, "local with "+useQ); err != nil {
+			if err := goesTo(r.Site, "puts to stay local with "+useQ); err != nil {
 				return err
 			}
 		}
-		return r.whileLowered(ctx, func() error { return goesTo(r.Other, "sent elsewhere by CLWLPRTY(0)") })
+		return r.whileLowered(ctx, func() error { return goesTo(r.Other, "puts to avoid the instance with CLWLPRTY(0)") })
 	})
-	return "they stay on " + r.Site.Name + " with CLWLUSEQ(LOCAL) and ANY, and leave it at CLWLPRTY(0)", err
+	return "local puts stay on " + r.Site.Name + " with CLWLUSEQ(LOCAL) and ANY, and go elsewhere when the instance has CLWLPRTY(0)", err
 }
 
 // authority reports the user's authorities on the queue manager, and whether they sufficed for the SUSPEND of the
@@ -221,7 +223,7 @@ func (r suspender) authority(ctx context.Context) (string, error) {
 	case user.IsAdministrator:
 		return text + "; only a run as another user shows whether CHG suffices", nil
 	case hasCHG:
-		return text + ", so it does not need the group mqm", nil
+		return text + ", so SUSPEND does not need the group mqm", nil
 	}
-	return text + ", so it needs neither CHG nor the group mqm", nil
+	return text + ", so SUSPEND needs neither CHG nor the group mqm", nil
 }

@@ -29,9 +29,9 @@ func TestRun_DelayedCluster_PassesAndReportsTheDelay(t *testing.T) {
 		steps := s.run(t.Context(), engineSteps...)
 		allPassed(t, steps)
 		for name, text := range map[string]string{
-			"a published priority": "showed on QM2 within 5.",
-			suspendStep:            "RESUME showed on QM2 within 5.",
-			"the weight of QTIME":  "weighs 25 %",
+			"a published priority": "was visible on QM2 within 5.",
+			suspendStep:            "RESUME was visible on QM2 within 5.",
+			"the weight of QTIME":  "a weight of 25 %",
 		} {
 			wantStep(t, steps[slices.IndexFunc(steps, func(s Step) bool { return s.Name == name })], Passed, text)
 		}
@@ -44,8 +44,8 @@ func TestRun_SlowCluster_FailsAndResumes(t *testing.T) {
 	withDelayedCluster(t, slowestChange+time.Second, "", func(t *testing.T, s *testCluster) {
 		steps := s.run(t.Context(), "a published priority", suspendStep)
 		wantStep(t, steps[1], Failed, "but the daemon waits only 10s")
-		wantStep(t, steps[2], Failed, "SUSPEND showed on QM2 within 11.")
-		wantStep(t, steps[2], Failed, "RESUME showed on QM2 within 11.")
+		wantStep(t, steps[2], Failed, "SUSPEND was visible on QM2 within 11.")
+		wantStep(t, steps[2], Failed, "RESUME was visible on QM2 within 11.")
 		s.wantSuspended("NO")
 	})
 }
@@ -64,14 +64,14 @@ func TestSuspending_IsSkippedWithoutTouchingTheQueueManager(t *testing.T) {
 	withTestCluster(t, "", func(t *testing.T, s *testCluster) {
 		o := Options{Site: s.site("QM2"), Other: s.site("QM3"), Daemon: s, Moves: true}
 		list := slices.DeleteFunc(slices.Clone(checks), func(c check) bool { return !slices.Contains(suspendingSteps, c.name) })
-		wantSkipped(t, s, runChecks(t.Context(), o, list), "allow it with --suspend", "NO")
+		wantSkipped(t, s, runChecks(t.Context(), o, list), "add --suspend", "NO")
 
 		s.onCommand = failing("SUSPEND", 2, "AMQ8135E: Not authorized.")
 		wantSkipped(t, s, s.run(t.Context(), suspendingSteps...), "the authority CHG on QM2", "NO")
 
 		s.must("QM2", "SUSPEND QMGR CLUSTER(C1)")
 		s.membership = nil
-		wantSkipped(t, s, s.run(t.Context(), suspendingSteps...), "QM2 was suspended in C1 before", "YES")
+		wantSkipped(t, s, s.run(t.Context(), suspendingSteps...), "QM2 was already suspended in C1", "YES")
 	})
 }
 
@@ -144,7 +144,7 @@ func TestSuspendAuthority_ReportsTheRightsAndTheAnswer(t *testing.T) {
 			result   Result
 			text     string
 		}{
-			{"CHG DSP", 0, Passed, "accepted SUSPEND QMGR from a user with CHG,DSP on the queue manager, so it does not need the group mqm"},
+			{"CHG DSP", 0, Passed, "accepted SUSPEND QMGR from a user with CHG,DSP on the queue manager, so SUSPEND does not need the group mqm"},
 			{"CHG DSP", 1, Failed, "so CHG does not suffice"},
 			{"DSP", 0, Passed, "neither CHG nor"},
 			{"DSP", 1, Skipped, "refused SUSPEND QMGR from a user with DSP"},

@@ -45,7 +45,7 @@ func (r *run) timeOfGet(ctx context.Context) (string, error) {
 		return "", err
 	}
 	const clocks = time.Minute // the hosts' clocks may differ; a wrong zone is off by 15 minutes or more
-	return "the daemon knows it to the minute", r.until(ctx, "known", func() (bool, string) {
+	return "the daemon knows the time of the last get to within a minute", r.until(ctx, "the right time of the last get", func() (bool, string) {
 		q, _ := r.Daemon.Queue(lowerQueue)
 		if !q.GetKnown {
 			return false, "the daemon does not know the time of the last get"
@@ -96,7 +96,7 @@ func (r *run) movedAge(ctx context.Context) (string, error) {
 
 // age waits until the move queue of a site has a message of at least the given age, and returns MSGAGE.
 func (r *run) age(ctx context.Context, site *Site, least time.Duration) (age time.Duration, err error) {
-	err = r.until(ctx, "a message of that age on "+site.Name, func() (bool, string) {
+	err = r.until(ctx, "a message with the expected MSGAGE on "+site.Name, func() (bool, string) {
 		rows, err := site.Command(ctx, "DISPLAY QSTATUS('"+moveQueue+"') CURDEPTH MSGAGE")
 		if err != nil || len(rows) != 1 {
 			return false, fmt.Sprintf("%d answers, %v", len(rows), err)

@@ -117,7 +117,7 @@ func (r *round) testChannel(ctx context.Context, s *xmitq.Sender) outcome {
 	case s.State != "INACTIVE":
 		return notTested("the channel is " + s.State)
 	case r.pings == maxPings, time.Since(r.began) >= startWithin:
-		return notTested("this run has reached its limit of pings or time; the next run continues")
+		return notTested("this run reached its limit of pings or time; the next run tests the remaining channels")
 	}
 	r.pings++
 	o := r.ping(ctx, s.Channel)

@@ -56,7 +56,7 @@ func New(dialer Dialer, file string, logger hclog.Logger) *Tester {
 		err = json.Unmarshal(data, &stored)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		logger.Warn("cannot read the results of the channel tests; situationd doctor repeats them", "file", file, "error", err)
+		logger.Warn("cannot read the results of the channel tests; to repeat the tests, run situationd doctor", "file", file, "error", err)
 	}
 	for channel, ping := range stored {
 		ping.At = walltime.Anchor(ping.At, time.Now())

@@ -50,7 +50,7 @@ var kind = &yamlfile.Kind{
 		{Place: placeTop, Name: "tls", Type: "required, optional or off", Doc: "whether the channels use member.pem and ca.pem; off admits every host without TLS"},
 		{Place: placeTop, Name: "members", Type: "list", Doc: "the queue managers"},
 		{Place: placeMember, Name: "name", Type: "text", Doc: "name of the queue manager"},
-		{Place: placeMember, Name: "listen", Type: "host:port", Doc: "address by which the others reach it"},
+		{Place: placeMember, Name: "listen", Type: "host:port", Doc: "address at which the other members reach this one"},
 		{Place: placeMember, Name: "repository", Type: "full or partial", Default: "partial", Doc: "whether it keeps a full repository"},
 		{Place: placeMember, Name: "mqsc", Type: "list", Doc: "files of MQSC for this member"},
 		{Place: placeMember, Name: "tls", Type: "off", Doc: "its AMQP port and REST API admit other hosts without TLS, as behind a proxy"},
@@ -116,7 +116,7 @@ func (l *loader) top(n *yaml.Node) {
 func (l *loader) checkName(n *yaml.Node, what, name string) {
 	ok := name != "" && len(name) <= 48 && strings.Trim(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._%/") == ""
 	if !ok {
-		l.Fail(l.At(n), "value", "a name has up to 48 letters, digits and . _ % /", "%q is not a valid name for a %s", name, what)
+		l.Fail(l.At(n), "value", "use up to 48 letters, digits and . _ % /", "%q is not a valid name for a %s", name, what)
 	}
 }
 
@@ -149,7 +149,7 @@ func (l *loader) members(n *yaml.Node) {
 	var entries []yamlfile.Entries
 	list := l.List(n, "members")
 	if len(list) > maxMembers {
-		l.Fail(l.At(n), "too-long", "", "a cluster file has at most %d members", maxMembers)
+		l.Fail(l.At(n), "too-long", "", "a cluster file may not have more than %d members", maxMembers)
 		return
 	}
 	for _, item := range list {
@@ -158,7 +158,7 @@ func (l *loader) members(n *yaml.Node) {
 			continue
 		}
 		if line, twice := names[m.Name]; twice && m.Name != "" {
-			l.Fail(l.At(es.Get("name")), "twice", "", "the member %s is in line %d already", m.Name, line)
+			l.Fail(l.At(es.Get("name")), "twice", "", "the member %s is already listed on line %d", m.Name, line)
 		}
 		names[m.Name] = item.Line
 		if other := addresses[m.Listen]; other != "" && m.Listen != "" {

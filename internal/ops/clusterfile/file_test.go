@@ -51,7 +51,7 @@ func TestParse(t *testing.T) {
 func TestParse_InvalidFile_ReportsTheError(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ from, to, want string }{
-		{"name: QM3", "name: QM2", "c1.yaml:7:12: error: the member QM2 is in line 6 already"},
+		{"name: QM3", "name: QM2", "c1.yaml:7:12: error: the member QM2 is already listed on line 6"},
 		{"10.0.0.3", "10.0.0.2", "QM2 has the address 10.0.0.2:1414 already"},
 		{`, listen: "10.0.0.3:1414"`, "", "a member has no listen"},
 		{"10.0.0.3:1414", "0.0.0.0:1414", "is not an address at which the other members can reach QM3"},
@@ -162,7 +162,7 @@ func TestReadLog(t *testing.T) {
 		good + `{"seq":3,"qm`:     "", // cut short by a crash
 		good + "{}\n":             "line 3 of the change log is damaged",
 		"PK\x03\x04\n" + good:     "line 1 of the change log is damaged",
-		good + `{"seq":2}` + "\n": "line 3 of the change log is damaged: the number 2 does not follow",
+		good + `{"seq":2}` + "\n": "line 3 of the change log is damaged: the sequence number 2 is out of order",
 	} {
 		entries, err := ReadLog([]byte(text))
 		if want == "" && (err != nil || len(entries) != 2) || want != "" && (err == nil || !strings.HasPrefix(err.Error(), want)) {

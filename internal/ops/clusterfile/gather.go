@@ -268,7 +268,7 @@ func (c *Cluster) catchUp(ctx context.Context, m *Member, o mqengine.Options, re
 	}
 	for _, change := range changes {
 		if change.Command != "" {
-			report("catches up: " + change.Command)
+			report("applying a pending change of the cluster file: " + change.Command)
 		}
 	}
 	failed, err := c.Apply(ctx, ask, m, changes)

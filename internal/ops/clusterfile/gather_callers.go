@@ -30,13 +30,13 @@ func (d *Definitions) shortfall(qmgr, own string, named []string, fix string) *w
 
 // refusalOf describes channels without the setting tls. host is one that needs them, or "".
 func refusalOf(target, host, fix string) *webconfig.Shortfall {
-	text := fmt.Sprintf("the channels to %s have neither TLS nor tls: off, so it refuses %s", target, cmp.Or(host, "other hosts"))
+	text := fmt.Sprintf("the channels to %s use no TLS, and tls: off is not set, so the queue manager refuses %s", target, cmp.Or(host, "other hosts"))
 	return &webconfig.Shortfall{Text: text, Fix: fix, CutsSite: host != ""}
 }
 
 const (
 	fileFix = "write tls: optional in a running cluster, or tls: required in a new one, and run situationd init on the first host, " +
-		"which prints the step for the others; on a closed network, write tls: off at the top of the file"
+		"which prints the step for the other hosts; on a closed network, write tls: off at the top of the file"
 	// cipherFix is the other cure for a queue manager without a cluster file.
 	cipherFix = "give the queue managers SSLKEYR, and the channels SSLCIPH; on a closed network, "
 	hostedFix = cipherFix + "write tls: off under hosted"
@@ -97,7 +97,7 @@ func (w *Watched) Shortfall(cfg *config.Config, status Row, display func(noun st
 		s = refusalOf(qmgr, partner[1], w.fix(cfg))
 	}
 	if s != nil && !refusesNow {
-		s.Text += " from its next start on"
+		s.Text += " after its next start"
 	}
 	return s
 }

@@ -106,11 +106,11 @@ func TestShortfall_OfARunningQueueManager(t *testing.T) {
 		{name: "strmqm --tls off", setting: "OFF", partner: "198.51.100.2"},
 		{name: "a stranger's call", refusal: "QM1 has refused 'QM9' at 198.51.100.9: another host needs a TLS certificate", want: "warns"},
 		{name: "a partner on this host", partner: "localhost", want: "warns"},
-		{name: "0.12.0", setting: "OFF", refusal: idle, partner: "198.51.100.2", want: "fails|from its next start on|--tls off"},
+		{name: "0.12.0", setting: "OFF", refusal: idle, partner: "198.51.100.2", want: "fails|after its next start|--tls off"},
 		{name: "0.12.0 after a local user", setting: "OFF", refusal: localUser, partner: "198.51.100.2", want: "fails"},
 		{name: "0.12.0 with a one-way channel", setting: "OFF", refusal: byAddress, want: "fails|198.51.100.7"},
 		{name: "a member", file: without, want: "fails|198.51.100.2|tls: optional|restart each member"},
-		{name: "a member whose file has lost the key", setting: "OFF", file: without, want: "fails|from its next start on"},
+		{name: "a member whose file has lost the key", setting: "OFF", file: without, want: "fails|after its next start"},
 		{name: "a member that awaits its restart", file: with, want: "fails|restart it from"},
 		{name: "0.12.0 with a prepared file", setting: "OFF", refusal: byAddress, file: with},
 	} {

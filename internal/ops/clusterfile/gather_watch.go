@@ -134,11 +134,11 @@ func (w *Watched) AwaitedRestart(status Row) string {
 	case wanted == running:
 		return ""
 	case w.file.tls == "":
-		return fmt.Sprintf("%s runs with tls: %s, and would lose it at its next start; restore that key in %s", w.member.Name, running, w.file.path)
+		return fmt.Sprintf("%s runs with tls: %s, and would lose that setting at its next start; put the key tls back into %s", w.member.Name, running, w.file.path)
 	case running == tlsOff:
-		return fmt.Sprintf("%s runs without TLS, but %s has tls: %s; restart it from that file", w.member.Name, w.file.path, wanted)
+		return fmt.Sprintf("%s runs without TLS, but %s has tls: %s; restart the member from that file", w.member.Name, w.file.path, wanted)
 	}
-	return fmt.Sprintf("%s runs with tls: %s, but %s has tls: %s; restart it from that file", w.member.Name, running, w.file.path, wanted)
+	return fmt.Sprintf("%s runs with tls: %s, but %s has tls: %s; restart the member from that file", w.member.Name, running, w.file.path, wanted)
 }
 
 // IsMember reports whether a cluster file names the queue manager.

@@ -42,7 +42,7 @@ func ReadLog(text []byte) ([]Entry, error) {
 		err := json.Unmarshal(lines.Bytes(), &e)
 		isOutOfOrder := len(out) > 0 && e.Seq <= out[len(out)-1].Seq
 		if err == nil && (e.Seq == 0 || isOutOfOrder) {
-			err = fmt.Errorf("the number %d does not follow", e.Seq)
+			err = fmt.Errorf("the sequence number %d is out of order", e.Seq)
 		}
 		if err != nil && !bytes.HasSuffix(text, []byte("\n")) && !lines.Scan() {
 			return out, nil

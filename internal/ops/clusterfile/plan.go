@@ -161,7 +161,7 @@ func (p *Plan) Changes(results []mqsc.Result) ([]Change, error) {
 		return nil, fmt.Errorf("%s does not show its own attributes", p.member.Name)
 	}
 	if !p.member.Full && valueOf(self[0], "REPOS") == p.file.Cluster {
-		out = append(out, p.change("QMGR", "ALTER QMGR REPOS(' ')", "it is a full repository, and the file wants a partial one"))
+		out = append(out, p.change("QMGR", "ALTER QMGR REPOS(' ')", "it is a full repository, but the file defines it as a partial one"))
 	}
 	for i, w := range p.want {
 		out = append(out, p.compare(w, records(results[i+before]))...)

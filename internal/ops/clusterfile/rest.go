@@ -30,7 +30,7 @@ func (l *loader) rest(address, web *yaml.Node) (api restAPI) {
 	}
 	if address == nil {
 		if web != nil {
-			l.Fail(l.At(web), "missing", restHelp, "web_config is for the REST API, which has no address")
+			l.Fail(l.At(web), "missing", restHelp, "web_config is set, but the member has no address for its REST API")
 		}
 		return api
 	}

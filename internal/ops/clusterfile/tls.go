@@ -45,12 +45,12 @@ func (f *File) verifyMember(chain []*x509.Certificate, roots *x509.CertPool, at 
 	root := paths[0][len(paths[0])-1]
 	if strings.HasPrefix(root.Subject.CommonName, AuthorityName) {
 		if f.Member(leaf.Subject.CommonName) == nil {
-			return fmt.Errorf("%s has no member of that name", f.path)
+			return fmt.Errorf("%s has no member with the name in the certificate", f.path)
 		}
 		return nil
 	}
 	if !f.NamesListener(leaf) {
-		return fmt.Errorf("it names the host of no listener in %s", f.path)
+		return fmt.Errorf("the certificate names none of the listeners' hosts in %s", f.path)
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ const maxNamed = 5
 
 // optionalRisk is the warning for the time in which a cluster changes to TLS.
 var optionalRisk = Risk{"with tls: optional, every host can start channels without TLS",
-	"when all members run with it, write tls: required, and restart one after another"}
+	"when all members run with tls: optional, write tls: required, and restart them one after another"}
 
 // OptionalWarning returns the warning for a queue manager that runs with tls: optional, or "". status is the row of
 // DISPLAY QMSTATUS.

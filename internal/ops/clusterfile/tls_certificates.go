@@ -74,12 +74,12 @@ func (f *File) checkCertificates(qmgr string, now time.Time) error {
 	var invalid x509.CertificateInvalidError
 	switch err := f.verifyMember(c.chain, c.roots, now); {
 	case errors.As(err, &invalid) && now.After(invalid.Cert.NotAfter):
-		return fmt.Errorf("the members refuse %s, which expired on %s; renew it, with situationd init --renew if init made it",
+		return fmt.Errorf("the members refuse %s, which expired on %s; renew it; if init made it, run situationd init --renew",
 			path, invalid.Cert.NotAfter.UTC().Format(time.DateOnly))
 	case errors.As(err, &invalid) && now.Before(invalid.Cert.NotBefore):
 		return fmt.Errorf("%s is not valid before %s; check this host's clock", path, invalid.Cert.NotBefore.UTC().Format(time.DateOnly))
 	case err != nil:
-		return fmt.Errorf("the members refuse %s: %w; install another with situationd init, which checks it", path, err)
+		return fmt.Errorf("the members refuse %s: %w; install another certificate with situationd init, which checks it", path, err)
 	}
 	return nil
 }

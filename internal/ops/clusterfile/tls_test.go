@@ -16,7 +16,7 @@ import (
 func TestCheck_WarnsOfChannels(t *testing.T) {
 	t.Parallel()
 	const (
-		open    = "neither TLS nor tls: off, so it refuses other hosts"
+		open    = "no TLS, and tls: off is not set, so the queue manager refuses other hosts"
 		ciphers = "ALTER CHANNEL(TO.+QMNAME+) CHLTYPE(CLUSRCVR) SSLCIPH(ANY)\n"
 		sender  = "DEFINE CHANNEL(A.B) CHLTYPE(SDR) CONNAME(X) XMITQ(X)"
 		noKeys  = "this folder has no member's certificate"

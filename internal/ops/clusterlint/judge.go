@@ -20,10 +20,10 @@ func Judge(views []*View) *Report {
 	known := slices.DeleteFunc(clusters(views), func(c *cluster) bool { return c.name == "" || len(c.members)+len(c.unmet) == 0 })
 	for _, c := range known {
 		if !c.seenWhole {
-			r.Notes = append(r.Notes, fmt.Sprintf("cluster %s: no full repository was asked, and the others know only the queues that they use", c.name))
+			r.Notes = append(r.Notes, fmt.Sprintf("cluster %s: no full repository was queried, and partial repositories know only the queues that they use", c.name))
 		}
 		if left := c.where(func(m member) bool { return !wasAsked(m) }); len(left) > 0 {
-			r.Notes = append(r.Notes, fmt.Sprintf("cluster %s: not asked, so their own definitions are unchecked: %s", c.name, wording.List(namesOf(left), 20)))
+			r.Notes = append(r.Notes, fmt.Sprintf("cluster %s: these queue managers were not queried, so their own definitions are unchecked: %s", c.name, wording.List(namesOf(left), 20)))
 		}
 		r.repositories(c)
 		r.links(c)
@@ -65,11 +65,11 @@ func (r *Report) repositories(c *cluster) {
 	case len(full) == 0 && len(c.unmet) > 0 && !c.seenWhole:
 		f.Severity, f.Object = Error, named(c.unmet)
 		f.Reason = "no full repository was ever reached at " + f.Object
-		f.Consequence = "the member knows no other queue manager; check the address, the listener there, and that the CLUSSDR has the name of the CLUSRCVR there"
+		f.Consequence = "the member knows no other queue manager; check the address and its listener, and that the CLUSSDR has the same name as the full repository's CLUSRCVR"
 	case len(full) == 0:
 		f.Severity = Error
 		f.Reason = "the cluster has no full repository"
-		f.Consequence = "no member learns of new queues or of changes; ALTER QMGR REPOS(" + mqsc.Quote(c.name) + ") makes a queue manager one"
+		f.Consequence = "no member learns of new queues or of changes; to make a queue manager a full repository, run ALTER QMGR REPOS(" + mqsc.Quote(c.name) + ") on it"
 	case len(full) == 1:
 		f.Reason = f.Object + " is the only full repository"
 		f.Consequence = "while it is down, no member learns of new queues or of changes, and situationd lowers only the CLWLPRTY of queues; define a second full repository"
@@ -87,7 +87,7 @@ func (r *Report) repositories(c *cluster) {
 		r.add(Finding{
 			Severity: Warning, Check: "repositories-one-host", Cluster: c.name, Object: f.Object,
 			Reason:      fmt.Sprintf("all full repositories, %s, are on the host %s", f.Object, host),
-			Consequence: "if the host fails, no member learns of new queues or of changes; move one to another host",
+			Consequence: "if the host fails, no member learns of new queues or of changes; move one full repository to another host",
 		})
 	}
 	for _, m := range full {
@@ -100,7 +100,7 @@ func (r *Report) repositories(c *cluster) {
 		if len(hosted) > 0 {
 			r.add(Finding{
 				Severity: Warning, Check: "repository-with-queues", Cluster: c.name, QMgr: m.name, Object: named(hosted),
-				Reason:      "the full repository hosts queues of applications: " + named(hosted),
+				Reason:      "the full repository hosts application queues: " + named(hosted),
 				Consequence: "their load delays the updates of the whole cluster, and stopping the repository stops these queues too",
 			})
 		}
@@ -127,7 +127,7 @@ func (r *Report) addresses(c *cluster) {
 		r.add(Finding{
 			Severity: Error, Check: "loopback-address", Cluster: c.name, QMgr: m.name, Object: m.channel,
 			Reason:      fmt.Sprintf("the CLUSRCVR %s has CONNAME(%s), and other members are on other hosts", m.channel, m.hosts[0]),
-			Consequence: "their messages for " + m.name + " go to their own host; write the address by which the others reach it",
+			Consequence: "the other members connect to their own host instead of " + m.name + "; set CONNAME to an address at which they can reach it",
 		})
 	}
 }
@@ -181,7 +181,7 @@ func (r *Report) channelNames(c *cluster) {
 		r.add(Finding{
 			Severity: Error, Check: "duplicate-channel", Cluster: c.name, Object: m.channel,
 			Reason:      fmt.Sprintf("%s have a CLUSRCVR of the same name, %s", named(names), m.channel),
-			Consequence: "a sender has one channel of that name: it reaches one of them, and the messages for the other wait or go astray; define one under a new name",
+			Consequence: "other members reach only one of them by that name, so messages for the other wait or go to the wrong queue manager; define one CLUSRCVR under a new name",
 		})
 	}
 }
@@ -193,7 +193,7 @@ func (r *Report) duplicateQMIDs(c *cluster) {
 			r.add(Finding{
 				Severity: Error, Check: "two-qmids", Cluster: c.name, QMgr: a.name, Object: a.name,
 				Reason:      fmt.Sprintf("the cluster knows %s by two QMIDs, %s and %s", a.name, a.qmid, b.qmid),
-				Consequence: "messages also go to the QMID that no longer exists; at a full repository, RESET CLUSTER with ACTION(FORCEREMOVE) and its QMID removes it",
+				Consequence: "messages also go to the QMID that no longer exists; to remove it, run RESET CLUSTER with ACTION(FORCEREMOVE) and that QMID on a full repository",
 			})
 		}
 	}
@@ -212,7 +212,7 @@ func (r *Report) differing(c *cluster, views []*View) {
 				r.add(Finding{
 					Severity: Warning, Check: "differing-instances", Cluster: c.name, Object: name,
 					Reason:      fmt.Sprintf("the instances of %s differ in %s: %s", name, attr, text),
-					Consequence: "how a message is treated depends on the instance that it was put through",
+					Consequence: "how a message is treated depends on which instance supplies the defaults for the put",
 				})
 			}
 		}
@@ -246,7 +246,7 @@ func (r *Report) limits(c *cluster, name string, views []*View) {
 		if attr == "MAXDEPTH" || attr == "MAXMSGL" {
 			least, most := extremes(local, attr)
 			f.QMgr = least["CLUSQMGR"]
-			f.Consequence = "a message that one instance takes is refused by the other, and stops the channel or becomes a dead letter"
+			f.Consequence = "a message that one instance accepts can be refused by another, and stops the channel or becomes a dead letter"
 			f.MQSC = []string{fmt.Sprintf("ALTER QLOCAL(%s) %s(%s)", cmdline.MQSC(name), attr, most[attr])}
 		}
 		r.add(f)

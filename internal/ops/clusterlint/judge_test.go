@@ -110,7 +110,7 @@ func TestJudge(t *testing.T) {
 			for _, view := range v {
 				view.Instances = append(view.Instances, Row{"QUEUE": "ORDERS", "CLUSTER": "C1", "CLUSQMGR": "QM1", "QMID": "QM1_1", "DEFBIND": "OPEN"})
 			}
-		}, "repository-with-queues", "QM1: warning: the full repository hosts queues of applications: ORDERS", ""},
+		}, "repository-with-queues", "QM1: warning: the full repository hosts application queues: ORDERS", ""},
 		"bound on open": {func(_ *testing.T, v []*View) {
 			for _, view := range v {
 				for _, i := range view.Instances {
@@ -135,7 +135,7 @@ func TestJudge(t *testing.T) {
 		"a transmission queue with USAGE(NORMAL) and messages": {func(_ *testing.T, v []*View) {
 			v[0].Queues = append(v[0].Queues, Row{"QUEUE": "XQ", "USAGE": "NORMAL", "CURDEPTH": "7", "IPPROCS": "0", "OPPROCS": "0"})
 			v[0].Self["DEFXMITQ"] = "XQ"
-		}, "transmission-queue-usage", "empty it before USAGE(XMITQ)", ""},
+		}, "transmission-queue-usage", "empty it before you set USAGE(XMITQ)", ""},
 		"duplicate channel names": {func(_ *testing.T, v []*View) { set(v, "QM4", "CHANNEL", "C1.QM3") },
 			"duplicate-channel", "QM3 and QM4 have a CLUSRCVR of the same name, C1.QM3", ""},
 		"a recreated queue manager": {func(_ *testing.T, v []*View) {
@@ -180,7 +180,7 @@ func TestJudge(t *testing.T) {
 			"sender-unanswered", "QM2 has that CLUSRCVR at host2(1414)", ""},
 		"one address twice": {func(_ *testing.T, v []*View) { set(v, "QM4", "CONNAME", "Host3") }, "duplicate-address", "QM3 and QM4 have the same CONNAME", ""},
 		"a queue in another cluster": {func(_ *testing.T, v []*View) { v[2].Queues[0]["CLUSTER"] = "c1" },
-			"not-a-member", "the cluster c1, which is named by QUEUE(DLQ)", ""},
+			"not-a-member", "the cluster c1, although that cluster is named by QUEUE(DLQ)", ""},
 		"another cluster in a namelist": {func(_ *testing.T, v []*View) {
 			v[0].Self["REPOSNL"], v[0].Namelists = "ALL", []Row{{"NAMELIST": "ALL", "NAMES": "C1,C2"}}
 		}, "not-a-member", "the cluster C2", ""},
@@ -247,7 +247,7 @@ func TestJudge_NeverReachedARepository(t *testing.T) {
 func TestJudge_NotesUncheckedMembers(t *testing.T) {
 	t.Parallel()
 	report := Judge(healthyCluster()[2:])
-	if len(report.Findings) != 0 || len(report.Notes) != 2 || !strings.Contains(report.Notes[0], "no full repository was asked") ||
+	if len(report.Findings) != 0 || len(report.Notes) != 2 || !strings.Contains(report.Notes[0], "no full repository was queried") ||
 		!strings.HasSuffix(report.Notes[1], "unchecked: QM1, QM2") {
 		t.Errorf("%+v", report)
 	}

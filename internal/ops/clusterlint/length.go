@@ -35,7 +35,7 @@ func (r *Report) messageLength(v *View, views []*View) {
 			Severity: Warning, Check: "message-length", Cluster: c["CLUSTER"], QMgr: v.QMgr, Object: c["CHANNEL"],
 			Reason: fmt.Sprintf("the CLUSRCVR %s has MAXMSGL(%d), less than %s", c["CHANNEL"], limit, named(longer)),
 			Consequence: "a longer message " + fateOfLongMessage(c, length, senders) +
-				"; raise MAXMSGL of the channel, and of the senders' transmission queues",
+				"; raise MAXMSGL of the channel, and of the transmission queues on the sending queue managers",
 		})
 	}
 }

@@ -122,7 +122,7 @@ func unansweredHint(sender Row, target member, found bool) string {
 	case found && firstAddress(target.conname) != firstAddress(sender["CONNAME"]):
 		return fmt.Sprintf("%s has that CLUSRCVR at %s", target.name, target.conname)
 	}
-	return "check the address, the listener there, and the CONNAME of this member's CLUSRCVR, on which the answer comes back"
+	return "check the address, the listener there, and the CONNAME of this member's CLUSRCVR, which the full repository uses to answer"
 }
 
 // unlinked finds the other full repositories to which the full repository m has no defined CLUSSDR.

@@ -15,7 +15,7 @@ func (r *Report) deadLetters(v *View) {
 	const usual = "SYSTEM.DEAD.LETTER.QUEUE"
 	f := Finding{
 		Severity: Warning, Check: "no-dead-letter-queue", QMgr: v.QMgr, Object: v.Self["DEADQ"],
-		Consequence: "a message that cannot be delivered stops its channel, and everything behind it waits; a nonpersistent one is discarded",
+		Consequence: "a message that cannot be delivered stops its channel, and everything behind it waits; a nonpersistent message is discarded instead",
 	}
 	switch dead := v.Self["DEADQ"]; {
 	case dead == "":
@@ -68,7 +68,7 @@ func (r *Report) transmission(v *View) {
 		if q["CURDEPTH"] == "0" && q["IPPROCS"] == "0" && q["OPPROCS"] == "0" {
 			f.MQSC = []string{"ALTER QLOCAL(" + cmdline.MQSC(name) + ") USAGE(XMITQ)"}
 		} else {
-			f.Consequence += "; it is in use, so empty it before USAGE(XMITQ)"
+			f.Consequence += "; the queue is in use, so empty it before you set USAGE(XMITQ)"
 		}
 		r.add(f)
 	}
@@ -190,7 +190,7 @@ func (r *Report) levers(v *View) {
 			r.add(Finding{
 				Severity: Warning, Check: "local-under-priority", QMgr: v.QMgr, Object: q["QUEUE"],
 				Reason: fmt.Sprintf("the rule %s lowers the priority of %s, which has CLWLUSEQ(LOCAL)", s.Name, q["QUEUE"]),
-				Consequence: "programs on " + v.QMgr + " go on putting to the local instance, whatever its priority; write useq: any beside the priority, " +
+				Consequence: "programs on " + v.QMgr + " go on putting to the local instance, whatever its priority; add useq: any to the rule's priority action, " +
 					"which sets CLWLUSEQ(ANY) while the instance is lowered",
 			})
 			break

@@ -52,8 +52,8 @@ func (r *Report) membership(v *View) {
 	for _, name := range slices.Sorted(maps.Keys(byCluster)) {
 		r.add(Finding{
 			Severity: Error, Check: "not-a-member", Cluster: name, QMgr: v.QMgr, Object: named(byCluster[name]),
-			Reason:      fmt.Sprintf("the queue manager has no CLUSRCVR in the cluster %s, which is named by %s", name, named(byCluster[name])),
-			Consequence: "no member of that cluster can reach it; correct the name, whose case counts, or define a CLUSRCVR",
+			Reason:      fmt.Sprintf("the queue manager has no CLUSRCVR in the cluster %s, although that cluster is named by %s", name, named(byCluster[name])),
+			Consequence: "no member of that cluster can reach this queue manager; correct the cluster's name, which is case-sensitive, or define a CLUSRCVR",
 		})
 	}
 }
@@ -84,7 +84,7 @@ func (r *Report) systemQueues(v *View) {
 				r.add(Finding{
 					Severity: Error, Check: "cluster-queue-disabled", QMgr: v.QMgr, Object: name,
 					Reason:      fmt.Sprintf("%s has %s(DISABLED)", name, attr),
-					Consequence: "messages or changes of the cluster stop at this queue; enable it again, unless IBM's support asked for this",
+					Consequence: "the cluster's messages or updates cannot pass this queue; enable it again, unless IBM's support asked for this",
 				})
 			}
 		}

@@ -154,13 +154,13 @@ func (p *Plan) noteAddresses(known map[string]Record) {
 		complete, _ := p.host.withStandby(m.QMgr, m.Hosts)
 		switch {
 		case q == nil:
-			p.notef("This host has no queue manager %s now, so its daemon stays as it is. If it is gone, run init --without %[1]s on %s.", m.QMgr, site.FirstHost)
+			p.notef("This host has no queue manager %s now, so its daemon stays as it is. If the queue manager is gone for good, run init --without %[1]s on %s.", m.QMgr, site.FirstHost)
 		case !slices.Equal(complete, m.Hosts):
 			m.Hosts = complete
 			p.notef("%s has a standby, and runs on %s. To reach it after a failover, run on %s: %s",
 				m.QMgr, wording.List(q.Instances, maxNamed), site.FirstHost, memberCommand(&m))
 		case q.MayFailOver && len(m.Hosts) == 1:
-			p.notef("%s can fail over to a standby. Unless %s moves with it, name all its hosts on %s: situationd init --member %[1]s=HOST,HOST",
+			p.notef("%s can fail over to a standby. Unless the address %s moves with it, name all its hosts by running this on %s: situationd init --member %[1]s=HOST,HOST",
 				m.QMgr, m.Hosts[0], site.FirstHost)
 		}
 	}
@@ -174,7 +174,7 @@ func (p *Plan) noteAddresses(known map[string]Record) {
 // noteRebuilt adds the notes on a queue manager that was deleted and created again.
 func (p *Plan) noteRebuilt(m Member, now Record) {
 	if len(now.Former) > 0 {
-		p.notef("The cluster still lists a former %s, which can attract messages. On a full repository, run: RESET CLUSTER(%s) ACTION(FORCEREMOVE) QMID(%s) QUEUES(YES)",
+		p.notef("The cluster still lists a former %s, and may still send messages to it. On a full repository, run: RESET CLUSTER(%s) ACTION(FORCEREMOVE) QMID(%s) QUEUES(YES)",
 			m.QMgr, cmdline.MQSC(now.Former[0].Cluster), cmdline.MQSC(now.Former[0].QMID))
 	}
 	rebuilt := m.QMID != now.QMID && (m.QMID != "" || len(now.Former) > 0)

@@ -40,7 +40,7 @@ func (p *Plan) Apply(ctx context.Context, run func(context.Context, Step) error)
 	defer filelock.Release(dir)
 	locked := unix.Flock(int(dir.Fd()), unix.LOCK_EX|unix.LOCK_NB)
 	if errors.Is(locked, unix.EWOULDBLOCK) || h.stateHasChanged() {
-		return errors.New("another init has run meanwhile, or still runs")
+		return errors.New("another init is running, or has run since this one started")
 	}
 	first, last, err := p.stateWrites()
 	if err != nil {

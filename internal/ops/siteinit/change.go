@@ -71,7 +71,7 @@ func nextState(h *Host, r *Request, current *State) (next *State, err error) {
 	}
 	switch joined := current != nil && current.Authority == nil; {
 	case joined && (r.ChangesSite() || r.bringsOnlyCAs()):
-		return nil, fmt.Errorf("only the first host, %s, can change the site; run this command there, and then init --from here; if that host is lost, add --restore with the backup of its %s",
+		return nil, fmt.Errorf("only the first host, %s, can change the site; run this command there, and then init --from on this host; if the first host is lost, add --restore with the backup of its %s",
 			current.Site.FirstHost, stateFile)
 	case joined || r.From != nil:
 		next = current.shared()

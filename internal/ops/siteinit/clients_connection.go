@@ -92,7 +92,7 @@ func (r *clientsReader) readConnection(m *listedMember) {
 	switch {
 	case strings.Contains(m.CCDT, "://"):
 		if u, err := url.Parse(m.CCDT); err != nil || u.User != nil || u.RawQuery != "" {
-			r.reject(m.at("ccdt"), "download the table, and name the file", "the URL of ccdt is invalid, or may hold a secret")
+			r.reject(m.at("ccdt"), "download the channel table, and set ccdt to that file", "the URL of ccdt is invalid, or may contain a secret")
 		}
 	case m.CCDT != "":
 		r.copyTable(m)
@@ -128,15 +128,15 @@ func (r *clientsReader) checkTable(m *listedMember, path string, text []byte) {
 func (r *clientsReader) checkConnection(m *listedMember) {
 	switch hasConnName := len(m.ConnName) > 0; {
 	case !hasConnName && m.CCDT == "":
-		r.reject(m.node, `add conname: "HOST(1414)", or ccdt: FILE`, "%s has no connection", m.QMgr)
+		r.reject(m.node, `add conname: "HOST(1414)", or ccdt: FILE`, "%s has neither conname nor ccdt", m.QMgr)
 	case hasConnName && m.CCDT != "":
 		r.reject(m.at("conname"), `remove one, or unset its default with ""`, "%s has both conname and ccdt", m.QMgr)
 	case len(strings.Join(m.ConnName, ",")) > maxConnName:
 		r.reject(m.at("conname"), "use shorter names, or a ccdt", "the conname of %s has more than %d characters", m.QMgr, maxConnName)
 	case !hasConnName && m.QMgrSubject != "":
-		r.reject(m.at("qmgr_subject"), "set the peer's name in the table", "qmgr_subject has no effect with ccdt")
+		r.reject(m.at("qmgr_subject"), "remove qmgr_subject, and set SSLPEER in the channel table", "qmgr_subject has no effect with ccdt")
 	case strings.HasPrefix(m.Channel, "SYSTEM."):
-		r.reject(m.at("channel"), "give the daemon its own, such as "+defaultChannel, "the MQSC would replace the queue manager's channel %s", m.Channel)
+		r.reject(m.at("channel"), "give the daemon its own channel, such as "+defaultChannel, "the MQSC would replace the queue manager's channel %s", m.Channel)
 	}
 }
 
@@ -184,15 +184,15 @@ func (r *clientsReader) checkLogin(m *listedMember) {
 	case lacksLogin:
 		r.reject(m.node, "add password_file, or key_repository and subject", "the daemon has no login at %s", m.QMgr)
 	case m.Issuer != "" && m.Subject == "":
-		r.reject(m.at("issuer"), "add subject", "issuer has no effect without subject")
+		r.reject(m.at("issuer"), "add subject", "the key issuer has no effect without the key subject")
 	case len(m.Admit) == 0:
 		r.reject(m.at("admit"), forms["admit"].help, "the channel of %s would admit no address", m.QMgr)
 	case slices.ContainsFunc(m.Admit, isImpossibleIPv4):
-		r.reject(m.at("admit"), forms["admit"].help, "admit of %s has an invalid IP address", m.QMgr)
+		r.reject(m.at("admit"), forms["admit"].help, "the key admit of %s has an invalid IP address", m.QMgr)
 	case administrator.MatchString(m.Group):
 		r.reject(m.at("group"), "name a group that has only the daemon's user", "the group %s has every authority in IBM MQ", m.Group)
 	case administrator.MatchString(m.User), strings.EqualFold(m.User, nobody):
-		r.reject(m.at("user"), "give the daemon its own, such as "+defaultUser, "the user %s has a special meaning for IBM MQ", m.User)
+		r.reject(m.at("user"), "give the daemon its own user, such as "+defaultUser, "the user %s has a special meaning for IBM MQ", m.User)
 	case m.Group == nobody:
 		r.reject(m.at("group"), "name a group that has only the daemon's user", "every user has the authorities of the group %s", nobody)
 	}
@@ -234,7 +234,7 @@ func (r *clientsReader) copyKeyStore(m *listedMember, path string) {
 	}
 	stash := strings.TrimSuffix(path, filepath.Ext(path)) + ".sth"
 	if data, err := r.read(stash); data == nil && err == nil {
-		r.reject(m.at(key), "put it there, or add key_repository_password_file", "the key store has no password: there is no stash file %s", stash)
+		r.reject(m.at(key), "create that stash file, or add key_repository_password_file", "the key store has no password: there is no stash file %s", stash)
 	}
 	m.addCopy(keyStash, r.content(m, key, stash))
 }
@@ -249,11 +249,11 @@ func (r *clientsReader) copyPassword(m *listedMember, key, name string) {
 	password := strings.TrimRight(string(textfile.Unicode(data)), "\r\n")
 	switch {
 	case err != nil:
-		r.reject(m.at(key), "name a plain file that you may read", "the file of %s cannot be read", key)
+		r.reject(m.at(key), "name a plain file that you may read", "the file named by %s cannot be read", key)
 	case data == nil:
-		r.reject(m.at(key), "name a file with the password, relative to this one", "the file of %s does not exist", key)
+		r.reject(m.at(key), "name a file that contains the password; its path is relative to the clients file", "the file named by %s does not exist", key)
 	case password == "" || strings.ContainsAny(password, "\r\n"):
-		r.reject(m.at(key), "write only the password into it", "the file of %s is empty, or has several lines", key)
+		r.reject(m.at(key), "write only the password into it", "the file named by %s is empty, or has several lines", key)
 	}
 	m.addCopy(name, []byte(password+"\n"))
 }

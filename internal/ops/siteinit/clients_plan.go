@@ -33,9 +33,9 @@ func (h *Host) checkKind() error {
 	switch {
 	case h.History == nil || len(h.History.Daemons) == 0:
 	case h.History.hasClients() && h.clients == nil:
-		return fmt.Errorf("init --clients has written %s; add --clients FILE --out %[1]s", h.Dir)
+		return fmt.Errorf("the folder %s was written by init --clients; add --clients FILE --out %[1]s", h.Dir)
 	case !h.History.hasClients() && h.clients != nil:
-		return fmt.Errorf("%s has the files of a host, and nothing was changed; name another folder with --out", h.Dir)
+		return fmt.Errorf("%s has files that init wrote without --clients, and nothing was changed; name another folder with --out", h.Dir)
 	}
 	return nil
 }
@@ -51,7 +51,7 @@ func (c *Clients) siteMembers() (members []Member) {
 func (s *State) takeClients(h *Host) error {
 	s.Kubernetes = h.clients.kubernetes
 	if s.Kubernetes != nil && s.Authority == nil {
-		return errors.New("daemons in Kubernetes cannot join a site of hosts, which cannot reach their Services, and nothing was changed; " +
+		return errors.New("daemons in Kubernetes cannot join a site outside it, because its hosts cannot reach their Services, and nothing was changed; " +
 			"list all queue managers in the clients file, and leave out --from")
 	}
 	s.copies = map[string]map[string]string{}
@@ -123,7 +123,7 @@ func (p *Plan) describeFormerClients() {
 		case earlier.Kubernetes != nil:
 			p.notef("%s: run revert --all in its daemon's pod before you delete its objects.", d.QMgr)
 		default:
-			p.notef("%s: stop its daemon for good and run revert --all before you remove it. init deletes the files that this command needs; "+
+			p.notef("%s: before you remove this member, stop its daemon for good and run revert --all. init deletes the files that revert needs; "+
 				"to get them back, list the member again.", d.QMgr)
 		}
 	}
@@ -140,23 +140,23 @@ func (p *Plan) describeClients() {
 			p.notef(format, names)
 		}
 	}
-	note("Every client that reaches %s from an admitted address gets the daemon's authorities. Use that only for a test.",
+	note("Every client that reaches %s from an admitted address gets the daemon's authorities. Use unauthenticated: true only for a test.",
 		func(d *Daemon) bool { return !d.Client.authenticates() && !p.next.admitsOnlyItsPod(d) })
-	note("The password for %s travels without TLS. key_repository turns TLS on.",
+	note("The password for %s travels without TLS. To turn TLS on, add key_repository.",
 		func(d *Daemon) bool { return d.Client.has(mqPassword) && !d.Client.usesTLS() })
 	note("%s: without certificate_label, IBM's client expects the label ibmwebspheremqUSER, where USER runs the daemon.",
 		func(d *Daemon) bool {
 			return d.Client.Subject != "" && d.Client.CertificateLabel == "" && d.Client.needsTable()
 		})
-	note("%s: with accounts of AIX or Linux, the user's whole primary group gets the authorities. group: NAME chooses another.",
+	note("%s: with accounts of AIX or Linux, the user's whole primary group gets the authorities. To choose another group, add group: NAME.",
 		func(d *Daemon) bool { return d.Client.Group == "" && p.next.Kubernetes == nil })
-	note("For drain, the daemon gets CHG on %s, which leads to every other authority. To avoid that, remove drain from grants.",
+	note("For drain, the daemon gets CHG on %s, with which it could give itself every other authority. To avoid that, remove drain from grants.",
 		func(d *Daemon) bool { return slices.Contains(d.Client.Grants, grantDrain) })
-	note("The new MQSC takes nothing back. On %s, remove the channel, CHLAUTH records and authorities that you have dropped.",
+	note("The new MQSC removes no earlier definitions. On %s, remove by hand any channel, CHLAUTH record or authority that you have dropped from the clients file.",
 		func(d *Daemon) bool { return !p.isFirst(d.mqscFile()) })
-	note("%s: the user has more than 12 characters, which IBM MQ refuses for an account of AIX or Linux.",
+	note("%s: the user's name has more than 12 characters, which IBM MQ refuses for an account of AIX or Linux.",
 		func(d *Daemon) bool { return len(d.Client.User) > maxUnixUser })
-	note("%s: IBM MQ compares several OU or DC in their order, which differs between tools. Check it with runmqakm -cert -details.",
+	note("%s: the order of several OU or DC values matters to IBM MQ, and tools print them in different orders. Check the order with runmqakm -cert -details.",
 		func(d *Daemon) bool {
 			return slices.ContainsFunc([]string{d.Client.Subject, d.Client.Issuer, d.Client.QMgrSubject}, dependsOnOrder)
 		})
@@ -183,10 +183,10 @@ func (p *Plan) ClientSteps() (lines []string) {
 	hasNews := func(d *Daemon) bool {
 		return slices.ContainsFunc(p.next.memberFiles(d), func(f file) bool { return p.isNew(f.name) })
 	}
-	step("run its file in "+in("mqsc")+" with runmqsc, or mount it in /etc/mqm of IBM's container.", func(d *Daemon) bool { return p.isNew(d.mqscFile()) })
+	step("run its MQSC file in "+in("mqsc")+" with runmqsc, or mount that file in /etc/mqm of IBM's container.", func(d *Daemon) bool { return p.isNew(d.mqscFile()) })
 	step("mount or copy its folder in "+in(membersFolder)+" as "+SystemDir+", and start its daemon.",
 		func(d *Daemon) bool { return isAdded(d) && !d.Client.SharedHost })
-	install := "install its files from " + in(membersFolder) + " as in the manual's clients.md, which keeps the host's rules"
+	install := "install its files from " + in(membersFolder) + " by the steps in the manual's clients.md, which keep the host's rules"
 	step(install+", and start its unit situationd@NAME.",
 		func(d *Daemon) bool { return isAdded(d) && d.Client.SharedHost })
 	update := func(how string, isShared bool) {
@@ -203,7 +203,7 @@ func (p *Plan) ClientSteps() (lines []string) {
 		lines = append(lines, "Then "+cmdline.RunSync()+".")
 	case p.First():
 		lines = append(lines, "Then run, on a host that reaches the daemons: "+asOperator+cmdline.Own("protect", "QUEUE"),
-			"Only Prometheus pages for a lost daemon or queue manager. Set it up as in the manual's paging.md, with the files in "+in(operatorFolder)+".",
+			"Only Prometheus can page you when a daemon or queue manager is lost. Set it up as in the manual's paging.md, with the files in "+in(operatorFolder)+".",
 			fmt.Sprintf("Console: %s. Log in as %s, with the password in %s.", p.Console(&p.Daemons[0]), Admin, in(p.loginFile(Admin+".password"))))
 	default:
 		lines = append(lines, "Then run: "+asOperator+cmdline.Own("protect", "--sync"))

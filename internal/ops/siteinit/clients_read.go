@@ -216,7 +216,7 @@ func (r *clientsReader) isTrue(m *listedMember, key string) bool {
 func (r *clientsReader) readNames(m *listedMember) {
 	m.QMgr = r.text(m, "qmgr")
 	if m.QMgr == "" {
-		r.reject(m.node, "add qmgr: NAME", "the member has no queue manager")
+		r.reject(m.node, "add qmgr: NAME", "the member names no queue manager")
 	}
 	m.Name = cmp.Or(r.text(m, "name"), strings.NewReplacer("/", "-", "%", "-").Replace(m.QMgr))
 	if !forms["name"].pattern().MatchString(m.Name) {
@@ -227,12 +227,12 @@ func (r *clientsReader) readNames(m *listedMember) {
 		case other.QMgr == m.QMgr:
 			r.reject(m.at("qmgr"), "list its instances in one conname", "%s is listed twice; the first is on line %d", m.QMgr, other.node.Line)
 		case strings.EqualFold(other.Name, m.Name): // some file systems ignore the case
-			r.reject(m.at("name"), "give one of them another with name: NAME", "%s and %s would both have the name %s", other.QMgr, m.QMgr, m.Name)
+			r.reject(m.at("name"), "give one of them another name with name: NAME", "%s and %s would both have the name %s", other.QMgr, m.QMgr, m.Name)
 		}
 	}
 	m.SharedHost = r.isTrue(m, "shared_host")
 	if m.SharedHost && slices.Contains([]string{"members", "client", "admin", "rules", "survey", "web"}, m.Name) {
-		r.reject(m.at("name"), "choose another with name: NAME", "the configuration file of %s would be %s.yaml, which has another use", m.QMgr, m.Name)
+		r.reject(m.at("name"), "choose another name with name: NAME", "the configuration file of %s would be %s.yaml, which has another use", m.QMgr, m.Name)
 	}
 }
 
@@ -260,7 +260,7 @@ func (r *clientsReader) checkAddress(m *listedMember, owners map[string]string) 
 		r.reject(m.node, "add address: HOST, where the other daemons reach it", "the daemon of %s has no address", m.QMgr)
 	}
 	if len(sortedSet(m.Hosts)) < len(m.Hosts) {
-		r.reject(m.at("address"), "", "the address of %s has a host twice", m.QMgr)
+		r.reject(m.at("address"), "", "the address of %s lists the same host twice", m.QMgr)
 	}
 	for _, host := range m.Hosts {
 		address := fmt.Sprint(host, ":", m.Port)
@@ -280,16 +280,16 @@ func (r *clientsReader) readAuthorities(m *listedMember) {
 func (r *clientsReader) checkQueues(m *listedMember) {
 	const help = `name the queues that the daemon may protect, such as queues: [ORDERS, "APP.**"]`
 	if len(m.Queues) == 0 {
-		r.reject(m.at("queues"), help, "%s has no queues", m.QMgr)
+		r.reject(m.at("queues"), help, "the member %s lists no queues", m.QMgr)
 	}
 	for _, profile := range m.Queues {
 		qualifiers := strings.Split(profile, ".")
 		doubles := strings.Count(profile, "**")
 		switch {
 		case doubles > 1, doubles == 1 && !slices.Contains(qualifiers, "**"):
-			r.reject(m.at("queues"), help, "IBM MQ refuses the profile %s: ** stands once, for whole parts between dots", profile)
+			r.reject(m.at("queues"), help, "IBM MQ refuses the profile %s: ** may appear only once, and only as a whole qualifier between dots", profile)
 		case coversSystemQueues(profile):
-			r.reject(m.at("queues"), help, "the profile %s would open the queue manager's own queues to the daemon", profile)
+			r.reject(m.at("queues"), help, "the profile %s would give the daemon access to the queue manager's own queues", profile)
 		}
 	}
 }

@@ -155,16 +155,16 @@ func TestClients_BadInput(t *testing.T) {
 	s.refuses(Request{}, "clients.yaml:1:")
 	const valid = "qmgr: QM3, address: d3, conname: mq3, "
 	for keys, want := range map[string]string{
-		"qmgr: QM3, address: d3":                            "QM3 has no connection",
+		"qmgr: QM3, address: d3":                            "QM3 has neither conname nor ccdt",
 		"qmgr: QM3, conname: mq3":                           "has no address",
 		"qmgr: QM3, conname: mq3, address: D1":              "both have port 9420 of d1",
 		"qmgr: QM3, conname: 'mq3:1414'":                    "is not a CONNAME",
-		"qmgr: QM3, ccdt: 'https://u:hunter2@h/t'":          "may hold a secret",
+		"qmgr: QM3, ccdt: 'https://u:hunter2@h/t'":          "may contain a secret",
 		"qmgr: QM3, ccdt: t.json":                           "has no channel SITD.SVRCONN for QM3",
 		"qmgr: QM1":                                         "listed twice",
 		"qmgr: qm1":                                         "would both have the name",
 		"qmgr: ..":                                          "cannot be the name of a folder",
-		"conname: mq3":                                      "has no queue manager",
+		"conname: mq3":                                      "names no queue manager",
 		valid + "name: ../x":                                "not valid for name",
 		valid + "name: rules, shared_host: true":            "has another use",
 		valid + "ccdt: 'https://h/t'":                       "both conname and ccdt",
@@ -188,7 +188,7 @@ func TestClients_BadInput(t *testing.T) {
 		valid + "queues: 'SYS*.ADMIN.**'":                   "own queues",
 		valid + "queues: '**.QUEUE'":                        "own queues",
 		valid + "admit: []":                                 "no address",
-		valid + "queues: []":                                "has no queues",
+		valid + "queues: []":                                "lists no queues",
 		valid + "queues: '**'":                              "own queues",
 		valid + "queues: 'S*.**'":                           "own queues",
 		valid + "queues: 'APP**'":                           "refuses the profile",
@@ -254,7 +254,7 @@ func TestClients_ChangesKeepEdits(t *testing.T) {
 
 func TestClients_RevertComesBeforeTheRemoval(t *testing.T) {
 	t.Parallel()
-	const advice = "QM2: stop its daemon for good and run revert --all before you remove it"
+	const advice = "QM2: before you remove this member, stop its daemon for good and run revert --all"
 	s := newClientsSite(t, twoClients)
 	s.init(Request{})
 	settings := s.read("site/members/QM2/situationd.yaml")
@@ -274,7 +274,7 @@ func TestClients_CompanyCertificatesComeOneByOne(t *testing.T) {
 	t.Parallel()
 	s, ca := newClientsSite(t, twoClients), newTestCA(t)
 	s.init(Request{CAs: ca.roots(), Certificate: ca.pair("d1"), QMgrs: []string{"QM1"}})
-	s.refuses(Request{CAOnly: true}, "with one for d2")
+	s.refuses(Request{CAOnly: true}, "with a certificate for d2")
 	s.init(Request{CAs: ca.roots(), Certificate: ca.pair("d2"), QMgrs: []string{"QM2"}, CAOnly: true})
 	s.has("site/members/QM1/member.pem", ca.intermediate)
 	s.has("site/members/QM2/member.pem", ca.intermediate)
@@ -295,17 +295,17 @@ func TestClients_JoinASiteOfHosts(t *testing.T) {
 		}
 	}
 	s.prints(p, "A.1: without certificate_label")
-	s.advises(p, "keeps the host's rules")
+	s.advises(p, "keep the host's rules")
 	s.has("site/members/A.1/A.1.yaml", `key_repository: "key-A.1.kdb"`)
 	s.refuses(Request{Renew: true}, "only the first host")
 	s.edit("clients.yaml", "conname: a", "conname: b")
-	s.advises(s.init(Request{}), "keeps the host's rules, and restart")
+	s.advises(s.init(Request{}), "keep the host's rules, and restart")
 
 	hostHistory := first.read(historyFile)
 	first.write(historyFile, s.read("site/"+historyFile))
-	first.refuses(Request{}, "init --clients has written")
+	first.refuses(Request{}, "was written by init --clients")
 	s.write("site/"+historyFile, hostHistory)
-	s.refuses(Request{}, "has the files of a host")
+	s.refuses(Request{}, "has files that init wrote without --clients")
 }
 
 func TestClients_StoredStateOpens(t *testing.T) {

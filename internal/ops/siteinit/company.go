@@ -30,7 +30,7 @@ func (s *State) changeTrust(r *Request) error {
 	if r.CAs != nil && !site.isAbove(r.CAs, r.Now) {
 		company := slices.DeleteFunc(slices.Clone(r.CAs), issuedByInit)
 		if !slices.ContainsFunc(company, func(ca *x509.Certificate) bool { return r.Now.Before(ca.NotAfter) }) {
-			return errors.New("the file of --ca has only expired certificates, or that of init; nothing was changed")
+			return errors.New("the --ca file has only expired certificates, or init's own CA certificate; nothing was changed")
 		}
 		if text := encodeCertificates(company...); !samePEM([]byte(text), []byte(site.CompanyCA)) {
 			site.CompanyCA = text
@@ -104,7 +104,7 @@ func (s *State) chooseCertificate(h *Host, r *Request, d *Daemon) error {
 	case installed != nil:
 		s.company[d.QMgr] = companyFile{expires: installed.leaf.NotAfter}
 	case site.ownCA() == "":
-		return fmt.Errorf("the site uses only the company's certificates, and nothing was changed; add --cert and --key with one for %s", strings.Join(m.Hosts, " or "))
+		return fmt.Errorf("the site uses only the company's certificates, and nothing was changed; add --cert and --key with a certificate for %s", strings.Join(m.Hosts, " or "))
 	default:
 		if err := site.checkKey(m, r.Now); err != nil {
 			return fmt.Errorf("no usable certificate for %s: %w; check this host's clock, or run init --renew on %s and init --from on the other hosts",
@@ -120,7 +120,7 @@ func (h *Host) checkListener(c *Certificate, qmgr string) error {
 	if !slices.Contains(h.NeedCertificates, qmgr) || h.cluster.NamesListener(c.leaf) {
 		return nil
 	}
-	return fmt.Errorf("the members would refuse the certificate in %s, which lacks %s, the host of %s's listen in %s; it has %s; request one with that name",
+	return fmt.Errorf("the members would refuse the certificate in %s, because it lacks the name %s (the host of %s's listen address in %s); it has %s; request a certificate with the missing name",
 		c.path, h.cluster.Member(qmgr).Host(), qmgr, clusterfile.Name, c.describeNames())
 }
 
@@ -157,7 +157,7 @@ func (h *Host) companyCertificate(site *Site, d *Daemon) (*Certificate, error) {
 		return nil, err
 	}
 	if !c.leaf.Equal(servedCertificate(data)) {
-		return nil, fmt.Errorf("a daemon uses the first certificate in %s, which is not its own current one; to sort the file, run %s",
+		return nil, fmt.Errorf("the first certificate in %s is not the daemon's current one, but the daemon would use it; to sort the file, run %s",
 			path, cmdline.Own("init", "--cert", path, "--qmgr", d.QMgr))
 	}
 	return c, nil
@@ -175,12 +175,12 @@ func (s *Site) accept(c *Certificate, qmgr string, hosts []string, now time.Time
 		return "", fmt.Errorf("%s is not valid before %s, so check this host's clock", subject, c.leaf.NotBefore.UTC().Format(dayLayout))
 	}
 	if len(c.lacks(hosts)) == len(hosts) {
-		return "", fmt.Errorf("%s lacks the name %s, by which the peers reach %s; it has %s; request one with that name, or change the address with --member",
+		return "", fmt.Errorf("%s lacks the name %s, by which the peers reach %s; it has %s; request a certificate with the missing name, or change the address with --member",
 			subject, strings.Join(hosts, " or "), qmgr, c.describeNames())
 	}
 	chain, err := s.chainOf(c, now)
 	if unknown := (x509.UnknownAuthorityError{}); errors.As(err, &unknown) {
-		return "", fmt.Errorf("%s comes from %q, which does not lead to the site's CA; append the intermediate certificates to that file, or run init --ca with the right CA on %s",
+		return "", fmt.Errorf("%s was issued by %q, which does not chain to the site's CA; append the intermediate certificates to that file, or run init --ca with the right CA on %s",
 			subject, c.leaf.Issuer, s.FirstHost)
 	} else if err != nil {
 		return "", fmt.Errorf("%s, or one of its CAs, is not usable for a server: %w", subject, err)
@@ -207,7 +207,7 @@ func (s *Site) chainOf(c *Certificate, now time.Time) ([]*x509.Certificate, erro
 // describeCertificates adds the changes and notes on this host's certificates.
 func (p *Plan) describeCertificates(r *Request) {
 	if p.Bundle != "" && p.next.Site.isAbove(r.CAs, r.Now) {
-		p.notef("The file of --ca lies below a CA that the site trusts, so it only completes the chain of --cert.")
+		p.notef("The CA in the --ca file was issued under a CA that the site already trusts, so it only completes the chain of --cert.")
 	}
 	for i := range p.Daemons {
 		d := &p.Daemons[i]
@@ -246,7 +246,7 @@ func (p *Plan) describeTrust(was *Site) {
 		p.changef("The certificates that init has made are no longer trusted.")
 	}
 	if was.CA != site.CA {
-		p.notef("ca.pem changes. Each host needs %s, and Prometheus the new ca.pem, to accept a certificate of a new CA.", p.delivery())
+		p.notef("ca.pem changes. To accept a certificate from a new CA, each host needs %s, and Prometheus needs the new ca.pem.", p.delivery())
 	}
 	isEmbedded := slices.ContainsFunc(p.Daemons, func(d Daemon) bool { return !d.ibm() })
 	switch {

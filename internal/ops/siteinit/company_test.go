@@ -85,8 +85,8 @@ func TestParsePair(t *testing.T) {
 		"one file":          {cert: key + cert, key: key + cert},
 		"no final newlines": {cert: strings.TrimSpace(ca.root) + strings.TrimSpace(cert), key: key},
 		"DER":               {cert: der(cert), key: der(key)},
-		"another key":       {cert, otherKey, "the key in k does not fit the certificate in c"},
-		"swapped":           {key, cert, `c: it has no certificate, but a block "PRIVATE KEY"`},
+		"another key":       {cert, otherKey, "the key in k does not match the certificate in c"},
+		"swapped":           {key, cert, `c: it has no certificate; its first PEM block is "PRIVATE KEY"`},
 		"no key":            {cert, cert, "k: it has no private key"},
 		"a passphrase":      {cert, strings.ReplaceAll(key, "PRIVATE", "ENCRYPTED PRIVATE"), "passphrase"},
 		"an old passphrase": {cert, strings.Replace(key, "-----\n", "-----\nProc-Type: 4,ENCRYPTED\n\n", 1), "passphrase"},
@@ -139,13 +139,13 @@ func TestPlan_LeavesTheCompanysCertificatesAlone(t *testing.T) {
 	withoutIntermediate := ca.pair("mq2b")
 	withoutIntermediate.others = nil
 	for want, c := range map[string]*Certificate{
-		"add --cert and --key with one for mq2a or mq2b": nil,
-		"lacks the name mq2b, by which the peers":        ca.pair("mq2a"),
-		"expired on 2030-01-01":                          ca.pair("mq2b", func(c *x509.Certificate) { c.NotAfter = today.AddDate(0, 0, -1) }),
-		"is not valid before 2030-01-03":                 ca.pair("mq2b", func(c *x509.Certificate) { c.NotBefore = today.AddDate(0, 0, 1) }),
-		"not usable for a server":                        ca.pair("mq2b", func(c *x509.Certificate) { c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth} }),
-		"append the intermediate":                        withoutIntermediate,
-		"does not lead to the site's CA":                 newTestCA(t).pair("mq2b"),
+		"add --cert and --key with a certificate for mq2a or mq2b": nil,
+		"lacks the name mq2b, by which the peers":                  ca.pair("mq2a"),
+		"expired on 2030-01-01":                                    ca.pair("mq2b", func(c *x509.Certificate) { c.NotAfter = today.AddDate(0, 0, -1) }),
+		"is not valid before 2030-01-03":                           ca.pair("mq2b", func(c *x509.Certificate) { c.NotBefore = today.AddDate(0, 0, 1) }),
+		"not usable for a server":                                  ca.pair("mq2b", func(c *x509.Certificate) { c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth} }),
+		"append the intermediate":                                  withoutIntermediate,
+		"does not chain to the site's CA":                          newTestCA(t).pair("mq2b"),
 	} {
 		second.refuses(Request{From: first.bundle(), Certificate: c}, want)
 	}
@@ -161,7 +161,7 @@ func TestPlan_LeavesTheCompanysCertificatesAlone(t *testing.T) {
 		t.Error("the company's certificate was replaced")
 	}
 	second.refuses(Request{Members: []Member{{QMgr: "QM2", Hosts: []string{"new"}}}}, "lacks the name new")
-	second.refuses(Request{CAs: newTestCA(t).roots()}, "does not lead to the site's CA")
+	second.refuses(Request{CAs: newTestCA(t).roots()}, "does not chain to the site's CA")
 	second.prints(second.init(Request{Now: today.AddDate(2, 0, 0)}), "has expired")
 	if p := second.init(Request{Certificate: ca.pair("mq2b")}); len(p.Writes) != 1 || second.read("member.pem.bak") != key+cert+ca.intermediate {
 		t.Errorf("a renewal writes %d files, or keeps no copy", len(p.Writes))

@@ -28,7 +28,7 @@ func (p *Plan) describe(r *Request) {
 	}
 	p.Notes = append(p.Notes, h.Warnings...)
 	if p.losesAuthority() {
-		p.notef("This host's certificate authority is given up; %s keeps it.", p.stateCopy)
+		p.notef("This host gives up its certificate authority; a copy stays in %s.", p.stateCopy)
 	}
 	if h.clients != nil {
 		p.describeClients()
@@ -140,9 +140,9 @@ func (p *Plan) describeChanges(was *Site) {
 		switch {
 		case site.Member(m.QMgr) != nil:
 		case p.host.clients != nil && p.host.History.daemon(m.QMgr) != nil: // describeFormerClients has the first steps
-			p.changef("No longer a member: %s. Change the password of peer.", m.QMgr)
+			p.changef("No longer a member: %s. Change the password of the user peer, because that member still knows it.", m.QMgr)
 		default:
-			p.changef("No longer a member: %s. Stop its daemon for good, and restore its values with revert --all.", m.QMgr)
+			p.changef("No longer a member: %s. Stop its daemon for good, and restore its lowered values with revert --all.", m.QMgr)
 		}
 	}
 	if len(added) > 0 {
@@ -159,7 +159,7 @@ func (p *Plan) describeChanges(was *Site) {
 		}
 		p.changef("New password for %s.", user)
 		if user == Peer {
-			p.notef("Daemons with the old and the new password cannot ask each other, so install %s on all hosts now.", p.delivery())
+			p.notef("A daemon with the old password and one with the new password cannot query each other, so install %s on all hosts now.", p.delivery())
 		} else if p.next.Authority != nil {
 			p.notef("The password will be in %s. Each other host accepts the old one until it has %s.", filepath.Join(p.host.Dir, p.loginFile(user+".password")), p.delivery())
 		}

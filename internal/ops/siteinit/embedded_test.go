@@ -38,7 +38,7 @@ func withListenAddress(c *x509.Certificate) { c.IPAddresses = []net.IP{net.Parse
 
 func TestPlan_RefusesACertificateWithoutTheHostOfListen(t *testing.T) {
 	t.Parallel()
-	const refusal = "lacks 192.0.2.1, the host of QM1's listen in cluster.yaml"
+	const refusal = "lacks the name 192.0.2.1 (the host of QM1's listen address in cluster.yaml"
 	h, ca := newEmbeddedHost(t), newTestCA(t)
 	h.init(Request{CAs: ca.roots()})
 	h.refuses(Request{Certificate: ca.pair("mq1")}, refusal)

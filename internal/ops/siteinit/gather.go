@@ -40,7 +40,7 @@ const (
 func ReadBundle(path string) (*Site, error) {
 	return readWith(path, func(data []byte) (*Site, error) {
 		if _, err := parseBackup(data); err == nil {
-			return nil, errors.New("it is not a bundle but the site's backup, which --restore reads")
+			return nil, errors.New("it is the site's backup, not a bundle; use it with --restore")
 		}
 		return parseBundle(data)
 	})
@@ -258,7 +258,7 @@ func (h *Host) loadState() (err error) {
 func (h *Host) readOptional(path string) string {
 	data, err := readIfExists(path)
 	if err != nil {
-		if warning := fmt.Sprintf("init goes on without a file: %v.", err); !slices.Contains(h.Warnings, warning) {
+		if warning := fmt.Sprintf("init skips a file: %v.", err); !slices.Contains(h.Warnings, warning) {
 			h.Warnings = append(h.Warnings, warning)
 		}
 	}

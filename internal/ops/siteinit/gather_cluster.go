@@ -25,7 +25,7 @@ func (h *Host) readClusterFile() error {
 	case err != nil && isNewHost:
 		return err
 	case err != nil:
-		h.Warnings = append(h.Warnings, fmt.Sprintf("init goes on without a file: %v.", err))
+		h.Warnings = append(h.Warnings, fmt.Sprintf("init skips a file: %v.", err))
 		return nil
 	}
 	if s := file.Shortfall(); s != nil && s.CutsSite {
@@ -73,7 +73,7 @@ func (h *Host) addLocalMembers(path string) error {
 			continue
 		}
 		if host := hostOfMember(m); h.resolvesToLoopback(host) && hasRemoteMembers() {
-			return fmt.Errorf("%s resolves to a loopback address on this host, so the other members could not reach %s; correct /etc/hosts, or write its IP address into %s",
+			return fmt.Errorf("%s resolves to a loopback address on this host, so the other members could not reach %s; correct /etc/hosts, or write the host's IP address into %s",
 				host, m.Name, path)
 		}
 		h.QMgrs = append(h.QMgrs, QMgr{Name: m.Name, Daemon: h.newDaemon(m.Name, "local"), Silent: "is new", ClusterFile: path})

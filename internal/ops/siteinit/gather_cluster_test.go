@@ -18,7 +18,7 @@ func TestReadClusterFile_FindsThisHostsMembers(t *testing.T) {
 		existing       []QMgr
 		want           string
 	}{
-		{"a new host without tls", "", "198.51.100.1", nil, "neither TLS nor tls: off"},
+		{"a new host without tls", "", "198.51.100.1", nil, "no TLS, and tls: off is not set"},
 		{"a new host", "tls: off\n", "198.51.100.1", nil, "[QM1 QM3]"},
 		{"a host with a member", "tls: off\n", "198.51.100.1", []QMgr{qm1}, "[QM1]"},
 		{"its second member needs a certificate", "tls: required\n", "198.51.100.1", []QMgr{qm1}, "[QM1 QM3]"},

@@ -71,7 +71,7 @@ func (h *Host) findIBM(ctx context.Context, installation string) error {
 	}
 	instances, err := askIBM(ctx, dspmq, "-n", "-o", "all", "-x")
 	if err != nil {
-		h.Warnings = append(h.Warnings, fmt.Sprintf("init knows no standby hosts, because dspmq -x failed: %v.", err))
+		h.Warnings = append(h.Warnings, fmt.Sprintf("init cannot list the hosts of standby instances, because dspmq -x failed: %v.", err))
 	}
 	for _, l := range list {
 		q := h.readIBM(ctx, l, cmp.Or(l.Installation, candidates[i]))

@@ -78,7 +78,7 @@ func (r *clientsReader) kubernetes(section *yaml.Node) *Kubernetes {
 	}
 	for _, key := range []string{"namespace", "image"} {
 		if text(key) == "" {
-			r.reject(section, help, "kubernetes has no %s", key)
+			r.reject(section, help, "the section kubernetes lacks the key %s", key)
 		}
 	}
 	k := &Kubernetes{
@@ -101,14 +101,14 @@ func (r *clientsReader) assignServices(k *Kubernetes) {
 	for _, m := range r.members {
 		name := objectName(m.Name)
 		if other := owners[name]; other != "" {
-			r.reject(m.node, "give this member another name with name: NAME", "%s and %s would both be %s in Kubernetes", other, m.QMgr, name)
+			r.reject(m.node, "give this member another name with name: NAME", "%s and %s would both have the name %s in Kubernetes", other, m.QMgr, name)
 		}
 		owners[name] = m.QMgr
 		if len(m.Hosts) > 0 {
-			r.reject(m.at("address"), "delete the key", "in Kubernetes, the daemon of %s has the address of its Service", m.QMgr)
+			r.reject(m.at("address"), "delete the key", "the key address is not allowed in Kubernetes, where the daemon of %s uses the address of its Service", m.QMgr)
 		}
 		if m.SharedHost {
-			r.reject(m.at("shared_host"), "delete the key", "in Kubernetes, the daemon of %s shares no host", m.QMgr)
+			r.reject(m.at("shared_host"), "delete the key", "the key shared_host of %s is not allowed in Kubernetes", m.QMgr)
 		}
 		m.Hosts = []string{name + "." + k.Namespace + ".svc"}
 		m.Names = append(m.Names, name) // the pod's host name, which the links in alerts have
@@ -196,7 +196,7 @@ func (p *Plan) leftoverSteps() (lines []string) {
 	}
 	if len(lines) > 0 {
 		lines = slices.Insert(lines, 0, "A former daemon's journal, stored rules and lowered values are lost with its volume. "+
-			"First check in its pod that situationd lowered lists nothing.")
+			"First run situationd lowered in its pod, and check that the list is empty.")
 	}
 	if namespace := earlier.Kubernetes.Namespace; p.next.Kubernetes == nil || p.next.Kubernetes.Namespace != namespace {
 		lines = append(lines, fmt.Sprintf("Delete the operator's login there too: kubectl -n %s delete deployment,secret -l app=%s", namespace, adminName))
@@ -214,7 +214,7 @@ func (p *Plan) describeKubernetes() {
 	for _, name := range p.host.clients.existing {
 		isOfInit := p.during[name] != nil || strings.Contains(path.Base(name), ".bak")
 		if !isOfInit && !strings.Contains(kustomization, name) {
-			p.notef("%s does not reach the pod. If situationd.yaml names it, first put it into the Secret situationd.extra, or the daemon cannot start.",
+			p.notef("%s is not copied into the pod. If situationd.yaml names it, first put it into the Secret situationd.extra, or the daemon cannot start.",
 				path.Join(p.host.Dir, name))
 		}
 	}
@@ -222,7 +222,7 @@ func (p *Plan) describeKubernetes() {
 		return
 	}
 	if was, next := p.host.History.Kubernetes, p.next.Kubernetes; was.Namespace == next.Namespace && was.StorageClass != next.StorageClass {
-		p.notef("kubectl apply cannot change the storage_class of an existing volume. Set it back, or replace one member at a time: " +
+		p.notef("kubectl apply cannot change the storage_class of an existing volume. Restore the earlier storage_class, or replace one member at a time: " +
 			"delete its Deployment and its pvc with the journal, apply, and run protect --sync.")
 	}
 }

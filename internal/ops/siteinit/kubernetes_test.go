@@ -34,12 +34,12 @@ func TestKubernetes_ObjectNames(t *testing.T) {
 func TestKubernetes_BadInput(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ old, replacement, want string }{
-		{"QM1", "qm.a_1", "qm.a_1 and QM_A.1 would both be situationd-qm-a-1"},
-		{"QM1", "ADMIN", "would both be situationd-admin"},
+		{"QM1", "qm.a_1", "qm.a_1 and QM_A.1 would both have the name situationd-qm-a-1"},
+		{"QM1", "ADMIN", "would both have the name situationd-admin"},
 		{"QM1", "QM1, address: d1", "the address of its Service"},
-		{"QM1", "QM1, shared_host: true", "shares no host"},
+		{"QM1", "QM1, shared_host: true", "shared_host of QM1 is not allowed"},
 		{"conname: mq", "conname: mq, sidecar: qm-0", "both sidecars in qm-0"},
-		{"namespace: mq, ", "", "has no namespace"},
+		{"namespace: mq, ", "", "lacks the key namespace"},
 		{"namespace: mq", "namespace: MQ.prod", "not valid for namespace"},
 		{"example.com/sitd:1", "a b", "not valid for image"},
 		{"example.com", "https://example.com", "not valid for image"},
@@ -48,7 +48,7 @@ func TestKubernetes_BadInput(t *testing.T) {
 		newClientsSite(t, strings.Replace(twoPods, c.old, c.replacement, 1)).refuses(Request{}, c.want)
 	}
 	other := newClientsSite(t, twoPods).init(Request{})
-	newClientsSite(t, twoPods).refuses(Request{From: &other.next.Site}, "cannot join a site of hosts")
+	newClientsSite(t, twoPods).refuses(Request{From: &other.next.Site}, "cannot join a site outside it")
 }
 
 func TestKubernetes_OnlySecretsHaveSecrets(t *testing.T) {
@@ -91,7 +91,7 @@ func TestKubernetes_Manifests(t *testing.T) {
 	s.edit("clients.yaml", "namespace: mq", "namespace: mq, openshift: true, pull_secret: registry, storage_class: fast")
 	s.edit("clients.yaml", "conname: mq", "conname: mq, user: situationd-daemon, subject: 'OU=a,OU=b'")
 	s.write("site/members/QM1/more.yaml", "# mine")
-	s.prints(s.init(Request{}), "cannot change the storage_class", "more.yaml does not reach the pod", "more than 12 characters", "in their order")
+	s.prints(s.init(Request{}), "cannot change the storage_class", "more.yaml is not copied into the pod", "more than 12 characters", "order of several OU or DC")
 	s.has("site/kustomization.yaml", "QM1/ccdt.json\"\n      - \"members/QM1/situationd.yaml")
 	s.has(prefix+"claim.yaml", `storageClassName: "fast"`)
 	s.has(prefix+"deployment.yaml", `imagePullSecrets: [{name: "registry"}]`)

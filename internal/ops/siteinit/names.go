@@ -47,7 +47,7 @@ func ParseCertNames(text string) (CertNames, error) {
 func (s *Site) changeNames(h *Host, requests []CertNames) error {
 	for _, c := range requests {
 		if s.ownCA() == "" {
-			return errors.New("--cert-name is for the certificates that init makes, and this site uses only the company's")
+			return errors.New("--cert-name applies only to certificates that init makes, but this site uses only the company's certificates")
 		}
 		if c.QMgr != "" && s.Member(c.QMgr) == nil {
 			return fmt.Errorf("--cert-name: %s is not a member", c.QMgr)

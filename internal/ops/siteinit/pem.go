@@ -63,7 +63,7 @@ func parseCertificates(data []byte) ([]*x509.Certificate, error) {
 	case len(certs) > 0:
 		return certs, nil
 	case len(blocks) > 0:
-		return nil, fmt.Errorf("it has no certificate, but a block %.40q", blocks[0].Type)
+		return nil, fmt.Errorf("it has no certificate; its first PEM block is %.40q", blocks[0].Type)
 	}
 	return nil, errors.New("it has no certificate in PEM; convert a .p12 or .pfx file with openssl pkcs12 -nodes")
 }
@@ -130,7 +130,7 @@ func parsePair(certPath string, certData []byte, keyPath string, keyData []byte)
 			return &Certificate{path: certPath, leaf: cert, others: slices.Delete(certs, i, i+1), key: key}, nil
 		}
 	}
-	return nil, fmt.Errorf("the key in %s does not fit the certificate in %s; use the key from which the certificate was requested", keyPath, certPath)
+	return nil, fmt.Errorf("the key in %s does not match the certificate in %s; use the key from which the certificate was requested", keyPath, certPath)
 }
 
 // parseAuthorities returns the certificates of a CA's file that can sign others, or are their own authority.
@@ -146,7 +146,7 @@ func parseAuthorities(data []byte) ([]*x509.Certificate, error) {
 		}
 	}
 	if len(authorities) == 0 {
-		return nil, fmt.Errorf("it has no certificate of a CA; name the file of %q", certs[0].Issuer)
+		return nil, fmt.Errorf("it has no CA certificate; name the file with the certificate of the issuer %q", certs[0].Issuer)
 	}
 	return authorities, nil
 }

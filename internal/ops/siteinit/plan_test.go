@@ -210,7 +210,7 @@ func TestPlan_SecretsStayWhereTheyBelong(t *testing.T) {
 		t.Error("--without changes the password again, although QM3 never had the new one")
 	}
 	second.refuses(Request{From: old}, "the bundle is older")
-	second.refuses(Request{From: someSite()}, "the bundle to another one")
+	second.refuses(Request{From: someSite()}, "the bundle belongs to another site")
 	second.refuses(Request{Renew: true}, "only the first host, mq1,")
 	second.refuses(Request{Now: today.AddDate(3, 0, 0)}, "run init --renew on mq1")
 	first.refuses(Request{From: old}, "this is the first host")

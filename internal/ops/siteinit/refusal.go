@@ -40,7 +40,7 @@ func (e *RefusedError) Error() string {
 		text += "; init cannot edit the YAML in " + strings.Join(e.Invalid, ", ")
 	}
 	if len(e.Conflicts) > 0 {
-		text += "; your other edits stay, but not that of " + strings.Join(e.Conflicts, ", ")
+		text += "; with --force, your edits are kept, except those of " + strings.Join(e.Conflicts, ", ")
 	}
 	if len(e.Others) > 0 {
 		text += "; the run also updates " + strings.Join(e.Others, ", ")
@@ -83,7 +83,7 @@ func (p *Plan) refusal(objection string) error {
 		}
 	}
 	if p.losesAuthority() && objection != "" {
-		objection += "; this host would give up its site's authority, and keep a copy in " + p.stateCopy
+		objection += "; this host would give up its site's certificate authority, and keep a copy in " + p.stateCopy
 	}
 	switch {
 	case objection == "":

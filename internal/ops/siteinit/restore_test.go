@@ -56,7 +56,7 @@ func TestPlan_RestoresTheAuthorityOnAnyMember(t *testing.T) {
 	}
 
 	// The former first host returns, and joins the new one.
-	first.prints(first.init(Request{From: second.bundle()}), "authority is given up")
+	first.prints(first.init(Request{From: second.bundle()}), "gives up its certificate authority")
 	if first.read(adminLogin) != "" {
 		t.Error("the former first host keeps the operator's login")
 	}
@@ -89,7 +89,7 @@ func TestPlan_RefusesAWrongBackup(t *testing.T) {
 	other.write("cut", other.read(stateFile)[:500])
 	other.write("key", strings.Replace(other.read(stateFile), `"key": "-----BEGIN`, `"key": "`, 1))
 	for path, want := range map[string]string{
-		h.path(stateFile): "lacks the site's authority", other.path("../../site.tar"): "it is a bundle",
+		h.path(stateFile): "lacks the key of the site's certificate authority", other.path("../../site.tar"): "it is a bundle",
 		other.path("cut"): "it is damaged", other.path("key"): "certificate authority is damaged",
 	} {
 		if _, err := ReadBackup(path); err == nil || !strings.Contains(err.Error(), want) {

@@ -160,7 +160,7 @@ func ParseMember(text string) (Member, error) {
 		} else if port, err := strconv.Atoi(digits); err != nil || !validPort(port) {
 			return m, fmt.Errorf("%q is not a port", digits)
 		} else if m.Port != 0 && m.Port != port {
-			return m, errors.New("all hosts of a member use the same port")
+			return m, errors.New("the hosts of one member may not have different ports; give them all the same port")
 		} else {
 			m.Port = port
 		}
@@ -194,7 +194,7 @@ func CheckAlertmanager(address string) error {
 	case !isHTTP || u.Hostname() == "":
 		return errors.New("write http://HOST:PORT or https://HOST:PORT")
 	case u.User != nil || u.RawQuery != "" || u.Fragment != "":
-		return fmt.Errorf("%s may hold a secret; leave it out, and add basic_auth or authorization to the configuration file afterwards", redact.Address(address))
+		return fmt.Errorf("%s may contain a secret; leave the secret out, and add basic_auth or authorization to the configuration file afterwards", redact.Address(address))
 	}
 	return nil
 }

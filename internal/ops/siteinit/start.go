@@ -41,7 +41,7 @@ func join(own *State, bundle *Site) (start, error) {
 		return s, nil
 	}
 	if own.Site.ID != bundle.ID {
-		s.objection = fmt.Sprintf("this host belongs to the site of %s, and the bundle to another one; use that site's bundle, or add --force to leave it", own.Site.FirstHost)
+		s.objection = fmt.Sprintf("this host belongs to the site of %s, but the bundle belongs to another site; use a bundle of this host's site, or add --force to leave that site", own.Site.FirstHost)
 		return s, nil
 	}
 	isFirstHost := own.Authority != nil
@@ -51,14 +51,14 @@ func join(own *State, bundle *Site) (start, error) {
 	forked := haveForked(&own.Site, bundle) || (isOlder && mayBeRestored)
 	switch {
 	case forked && isFirstHost:
-		s.objection = fmt.Sprintf("this host and the bundle of %s have different changes of the site; install this host's bundle there, or add --force to drop this host's changes",
+		s.objection = fmt.Sprintf("this host and the bundle of %s have conflicting changes to the site; install this host's bundle on that host, or add --force to drop this host's changes",
 			bundle.FirstHost)
 	case forked:
 		s.objection = fmt.Sprintf("the bundle of %s lacks changes that this host has from %s; %s, or add --force to drop them", bundle.FirstHost, own.Site.FirstHost, restoreHere)
 	case isOlder && isFirstHost:
-		return s, errors.New("this is the first host, and the bundle is not its latest; init without --from writes the latest")
+		return s, errors.New("this is the first host, and the bundle is out of date; to write a current bundle, run init without --from")
 	case isOlder:
-		s.objection = fmt.Sprintf("the bundle is older than the one that this host has installed; run init on %s for the latest; %s, or add --force", own.Site.FirstHost, restoreHere)
+		s.objection = fmt.Sprintf("the bundle is older than the one that this host has installed; run init on %s to get a current bundle; %s, or add --force", own.Site.FirstHost, restoreHere)
 	}
 	if isFirstHost && !isSuperseded(own, bundle) {
 		s.state.Authority = own.shared().Authority
@@ -67,7 +67,7 @@ func join(own *State, bundle *Site) (start, error) {
 }
 
 // restoreHere is the remedy for a member that knows more than its first host.
-const restoreHere = "if the first host was lost or restored, run init --restore with its backup on this host"
+const restoreHere = "if the first host was lost or restored, run init --restore on this host, with the first host's backup"
 
 // isSuperseded reports whether another host has become the first host since own was stored.
 func isSuperseded(own *State, bundle *Site) bool {
@@ -85,7 +85,7 @@ func restore(own, backup *State, name string) start {
 			name, own.Site.FirstHost, stateFile)
 	case own.Site.Serial <= backup.Site.Serial:
 		if haveForked(&own.Site, &backup.Site) {
-			s.objection = name + " and this host have different changes of the site; restore an earlier backup, or add --force to drop this host's changes"
+			s.objection = name + " and this host have conflicting changes to the site; restore an earlier backup, or add --force to drop this host's changes"
 		}
 	case own.Authority != nil || backup.Authority == nil:
 		s.state = own.shared()

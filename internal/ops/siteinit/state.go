@@ -83,7 +83,7 @@ func parseState(data []byte) (*State, error) {
 	}
 	var s State
 	if json.Unmarshal(textfile.Unicode(data), &s) != nil || (s.Authority != nil && s.Authority.Passwords == nil) {
-		return nil, errors.New("it is damaged, or not a file of init")
+		return nil, errors.New("it is damaged, or init did not write it")
 	}
 	for _, d := range s.Daemons {
 		if s.Site.Member(d.QMgr) == nil || s.hasClients() != (d.Client != nil) {
@@ -96,14 +96,14 @@ func parseState(data []byte) (*State, error) {
 // parseBackup reads the init.json of a first host.
 func parseBackup(data []byte) (*State, error) {
 	if _, err := parseBundle(data); err == nil {
-		return nil, errors.New("it is a bundle, which lacks the site's authority")
+		return nil, errors.New("it is a bundle, which lacks the key of the site's certificate authority")
 	}
 	s, err := parseState(data)
 	if err != nil {
 		return nil, err
 	}
 	if s.Authority == nil {
-		return nil, errors.New("it lacks the site's authority, which only " + s.Site.FirstHost + " has")
+		return nil, errors.New("it lacks the key of the site's certificate authority, which only " + s.Site.FirstHost + " has")
 	}
 	if _, err := s.signer(); err != nil && s.Site.ownCA() != "" {
 		return nil, err

@@ -42,15 +42,15 @@ func TestPlan_RefusesTheBundlesOfAnOutdatedRestore(t *testing.T) {
 			member.refuses(Request{From: rebuilt.bundle()}, "init --restore")
 			rebuilt.init(labelled(team))
 		}
-		member.refuses(Request{Restore: rebuilt.backup()}, "different changes")
+		member.refuses(Request{Restore: rebuilt.backup()}, "conflicting changes")
 	}
 
 	// The advice works: the member takes over, and the other hosts follow.
 	member.init(Request{Restore: backup})
 	member.has("members.yaml", "QM4")
 	lost.init(Request{From: member.bundle()})
-	rebuilt.refuses(Request{From: member.bundle()}, "different changes")
-	rebuilt.prints(rebuilt.init(Request{From: member.bundle(), Force: true}), "New member: QM4", "authority is given up")
+	rebuilt.refuses(Request{From: member.bundle()}, "conflicting changes")
+	rebuilt.prints(rebuilt.init(Request{From: member.bundle(), Force: true}), "New member: QM4", "gives up its certificate authority")
 }
 
 // Release 0.4.0 drops the keys that it does not know when it installs a bundle.
@@ -144,7 +144,7 @@ func TestPlan_NamesTheStateAndOverwritesNoCopy(t *testing.T) {
 	h.write(stateFile+".bak", want[stateFile+".bak"])
 	h.write("situationd.yaml.bak", want["situationd.yaml.bak"])
 	h.write("situationd.yaml", "[")
-	h.prints(h.init(Request{From: other.bundle(), Force: true}), stateFile+".bak.2 keeps it")
+	h.prints(h.init(Request{From: other.bundle(), Force: true}), "a copy stays in "+h.path(stateFile)+".bak.2.")
 	for name, text := range want {
 		if h.read(name) != text {
 			t.Errorf("%s has %.30q, want %.30q", name, h.read(name), text)

@@ -90,7 +90,7 @@ func (p *Plan) addFile(f file, earlier []string, force bool) error {
 		sum = seedSum
 	}
 	if p.next.Written[f.name] != nil {
-		return fmt.Errorf("a queue manager's name makes its configuration file %s, which has another use; leave it out with --qmgr, and set it up by hand", path)
+		return fmt.Errorf("a queue manager's configuration file would be %s, which has another use; name only the other queue managers with --qmgr, and set this one up by hand", path)
 	}
 	old, err := p.host.Read(path)
 	if err != nil {
@@ -202,7 +202,7 @@ func (p *Plan) addFormerFile(name string) error {
 		return nil
 	}
 	if p.host.clients != nil {
-		p.notef("%s is no longer used. It stays, because its content is yours.", path)
+		p.notef("%s is no longer used. init does not delete it, because it has content of your own.", path)
 	}
 	p.next.Written[name] = slices.DeleteFunc(slices.Clone(p.during[name]), func(sum string) bool { return sum == unfinished })
 	return nil
@@ -227,7 +227,7 @@ func (p *Plan) addBundle(path string) error {
 	p.Bundle = path
 	inUse := p.next.Written[name] != nil || name == stateFile || name == historyFile
 	if filepath.Dir(path) == h.Dir && inUse {
-		return fmt.Errorf("%s is a file of the configuration; name another one with --bundle", path)
+		return fmt.Errorf("%s is a configuration file; name another file with --bundle", path)
 	}
 	data, err := p.next.Site.bundle()
 	if err != nil {

@@ -47,7 +47,7 @@ done
 
 step "without tls, check and init refuse the file, and a member serves only its own host"
 start_members
-prints 'error.*neither TLS nor tls: off' fails situationd check /tmp/cluster.yaml
+prints 'error.*no TLS, and tls: off is not set' fails situationd check /tmp/cluster.yaml
 cp /tmp/cluster.yaml /etc/situationd
 prints 'tls: required.*write tls: off' fails situationd init --yes
 rm /etc/situationd/cluster.yaml

@@ -99,7 +99,7 @@ for n in 1 2 3; do
 done
 delivers
 prints 'write tls: off at the top of the file; then restart each member' eval "situationd status --all | tr -s '\n ' ' '" >/dev/null
-prints 'from its next start on.*strmqm --tls off' eval "ssh mq3 situationd status --all | tr -s '\n ' ' '" >/dev/null
+prints 'after its next start.*strmqm --tls off' eval "ssh mq3 situationd status --all | tr -s '\n ' ' '" >/dev/null
 fails situationd check $etc/cluster.yaml >/dev/null
 fails situationd check $etc/situationd.yaml >/dev/null
 

@@ -98,9 +98,9 @@ func parseOne(line []string) (*Command, error) {
 		word := line[i]
 		switch {
 		case len(word) < 2 || word[0] != '-':
-			return nil, fmt.Errorf("%s belongs to no option; each option and each value is a word of its own", word)
+			return nil, fmt.Errorf("%s belongs to no option; write each option and each value as a separate word", word)
 		case len(word) > 2 && strings.IndexByte(withValue+withoutValue, word[1]) >= 0 && word[1] != '-':
-			return nil, fmt.Errorf("AMQSCLM takes an option and its value as two words: %s %s", word[:2], word[2:])
+			return nil, fmt.Errorf("an option and its value must be separate words, as in AMQSCLM; write %s %s", word[:2], word[2:])
 		case len(word) > 2 || strings.IndexByte(withValue+withoutValue, word[1]) < 0:
 			return nil, fmt.Errorf("AMQSCLM has no option %s; it has -m -c -q -f -r -l -i -t -u -d -s -v", word)
 		case strings.IndexByte(withoutValue, word[1]) >= 0:
@@ -125,7 +125,7 @@ func (c *Command) take(values map[byte]string) error {
 		what   string
 	}{{'m', "the queue manager"}, {'c', "the cluster"}} {
 		if values[o.letter] == "" {
-			return fmt.Errorf("-%c is missing, %s", o.letter, o.what)
+			return fmt.Errorf("-%c is missing; add it to name %s", o.letter, o.what)
 		}
 	}
 	for _, letter := range []byte("mcqr") {
@@ -133,7 +133,7 @@ func (c *Command) take(values map[byte]string) error {
 		case len(v) > nameLength:
 			return fmt.Errorf("-%c %s is longer than %d characters", letter, v, nameLength)
 		case strings.HasPrefix(v, "+") && strings.HasSuffix(v, "+") && len(v) > 1:
-			return fmt.Errorf("-%c %s is filled in when MQ starts the service; write the name itself", letter, v)
+			return fmt.Errorf("-%c %s is a placeholder that MQ fills in when it starts the service; write the real name", letter, v)
 		}
 	}
 	c.QMgrs = []string{values['m']}
@@ -144,7 +144,7 @@ func (c *Command) take(values map[byte]string) error {
 	case c.Mask != "" && c.File != "":
 		return errors.New("-q and -f exclude each other, as in AMQSCLM; keep one")
 	case c.Mask == "" && c.File == "":
-		return errors.New("-q or -f is missing, the queues")
+		return errors.New("the queues are missing; name them with -q or -f")
 	}
 	if text, ok := values['i']; ok {
 		seconds, err := strconv.Atoi(text)
@@ -155,7 +155,7 @@ func (c *Command) take(values map[byte]string) error {
 	}
 	c.UseQ = values['u']
 	if _, ok := values['u']; ok && c.UseQ != "LOCAL" && c.UseQ != "QMGR" {
-		return fmt.Errorf("-u is LOCAL or QMGR in capitals, not %s", c.UseQ)
+		return fmt.Errorf("-u must be LOCAL or QMGR in capitals, not %s", c.UseQ)
 	}
 	c.Move = values['t'] != ""
 	for _, letter := range []byte("rl") {
@@ -200,7 +200,7 @@ func checkMask(mask, place string) error {
 	case len(mask) > nameLength:
 		return fmt.Errorf("%s is longer than %d characters", place, nameLength)
 	case at >= 0 && at < len(mask)-1:
-		return fmt.Errorf("%s has a * before its end, which AMQSCLM does not take", place)
+		return fmt.Errorf("%s has a * before its end, but AMQSCLM allows * only at the end", place)
 	case strings.ContainsFunc(mask, func(r rune) bool {
 		return r > 'z' || r < '%' || !strings.ContainsRune("*%._/0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz", r)
 	}):

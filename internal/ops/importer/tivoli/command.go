@@ -72,7 +72,7 @@ func (r *rule) substitute(text string, names *regexp.Regexp) (string, error) {
 			r.notef("%s became ${QMGR}::MQ; add the agent's name between the colons if it has one", found)
 			return mark("QMGR") + "::MQ"
 		case name == "Host_Name":
-			r.notef("%s became ${HOST}, the daemon's host; over a client connection that is not the queue manager's", found)
+			r.notef("%s became ${HOST}, the daemon's host; with a client connection, that may not be the queue manager's host", found)
 			return mark("HOST")
 		case name == "Percent_Full" && r.group == sample.GroupQueue:
 			return mark("PERCENT_FULL")
@@ -124,16 +124,16 @@ func (r *rule) command(text string, opt *Options) error {
 	case len(list) == 0:
 		return errors.New("it is empty")
 	case windowsPath.MatchString(list[0]):
-		return fmt.Errorf("%s is a program of Windows; name one that is on the hosts of the queue managers", printMarks.Replace(list[0]))
+		return fmt.Errorf("%s is a Windows program; name a program that exists on the hosts of the queue managers", printMarks.Replace(list[0]))
 	case strings.Contains(list[0], markBegin):
-		return errors.New("its program is named by an attribute, and a rule names its program outright")
+		return errors.New("the name of its program comes from an attribute, but a rule needs a fixed name")
 	case strings.Contains(list[0], "/") && !path.IsAbs(list[0]):
 		return fmt.Errorf("%s is relative to the folder of Tivoli's agent; write its full path", list[0])
 	}
 	list = withParameters(list)
 	for i, isCode := range formula.CodeArguments(list) {
 		if isCode && marked.MatchString(list[i]) {
-			r.notef("%s is read as code, so the action fails unless its value is a plain word; pass it to a script of your own as an argument",
+			r.notef("%s would be run as code by the program, so the action fails unless its value is a plain word; pass it to a script of your own as an argument",
 				printMarks.Replace(marked.FindString(list[i])))
 		}
 	}

@@ -129,7 +129,7 @@ func sources(f File) (found []*source, notes []string, err error) {
 	case history > 1:
 		notes = append(notes, fmt.Sprintf("%d HISTORY elements are left out; situationd keeps no history", history))
 	case len(found) == 0:
-		return nil, nil, errors.New("it holds no situation")
+		return nil, nil, errors.New("it contains no situation")
 	}
 	return found, notes, nil
 }

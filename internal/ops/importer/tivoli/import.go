@@ -147,7 +147,7 @@ func refuseDuplicates(rules []*rule) {
 	first := map[string]*rule{}
 	for _, r := range rules {
 		if twin := first[r.name]; twin != nil {
-			r.refused = "a situation of this name is in " + path.Base(twin.source.file) + " too; the first one counts"
+			r.refused = "a situation of this name is in " + path.Base(twin.source.file) + " too; only the first one is used"
 			continue
 		}
 		first[r.name] = r
@@ -221,7 +221,7 @@ func (r *rule) translate(opt *Options) error {
 	}
 	r.patterns()
 	if r.after > 0 {
-		r.notef("after %s it closes and reopens only once its formula has been false; Tivoli reopens it at the next sample", ruletext.Duration(r.after))
+		r.notef("the situation closes after %s, and reopens only after its formula has been false; Tivoli reopens it at the next sample", ruletext.Duration(r.after))
 	}
 	return nil
 }
@@ -354,7 +354,7 @@ func (r *rule) alert(info map[string]string) {
 	}
 	if advice := r.source.field("advise"); strings.HasPrefix(strings.ToLower(advice), "http") {
 		if _, err := url.Parse(advice); err != nil || strings.ContainsFunc(advice, unicode.IsSpace) {
-			r.notef("its advice is left out, because it is no address: %s", advice)
+			r.notef("its advice is left out, because it is not a URL: %s", advice)
 		} else {
 			r.runbook = advice
 		}
@@ -396,15 +396,15 @@ func (r *rule) patterns() {
 		system := strings.HasPrefix(p, "*")
 		switch {
 		case r.group != sample.GroupQMgr && strings.HasPrefix(p, "SYSTEM."):
-			r.losef("the %ss of %s: a pattern never covers SYSTEM.*; name them exactly in watch", r.group, p)
+			r.losef("the %ss of %s: a pattern never covers SYSTEM.*; list their full names under watch", r.group, p)
 		case r.group == sample.GroupQueue && asksForTransmission.MatchString(r.formula):
-			r.losef("the transmission queues of %s: a pattern never covers them; name them exactly in watch", p)
+			r.losef("the transmission queues of %s: a pattern never covers them; list their full names under watch", p)
 		case r.group == sample.GroupQueue && system:
-			r.notef("the pattern %s does not cover SYSTEM.*, dynamic and transmission queues; name them exactly", p)
+			r.notef("the pattern %s does not cover SYSTEM.*, dynamic and transmission queues; to watch those, list their full names", p)
 		case r.group == sample.GroupQueue:
-			r.notef("the pattern %s does not cover dynamic and transmission queues; name them exactly", p)
+			r.notef("the pattern %s does not cover dynamic and transmission queues; to watch those, list their full names", p)
 		case r.group == sample.GroupChannel && system:
-			r.notef("the pattern %s does not cover SYSTEM.* channels; name them exactly", p)
+			r.notef("the pattern %s does not cover SYSTEM.* channels; to watch those, list their full names", p)
 		}
 	}
 }

@@ -80,12 +80,12 @@ func TestImport_UnsupportedFormula_IsRefusedWithAReason(t *testing.T) {
 		"*IF *VALUE Queue_Statistics.Put_Status *EQ Perhaps":                                        "Put_Status is compared with Perhaps, a word that is not known here",
 		"*IF *COUNT Queue_Statistics.Queue_Name *GT 5":                                              "*COUNT compares a whole sample",
 		"*IF *VALUE Managers.MQ_Manager_Status *EQ Inactive":                                        "the built-in alert Blind covers",
-		"*IF *VALUE Universal_Time.Hours *GT 6":                                                     "formulas have no time of day",
+		"*IF *VALUE Universal_Time.Hours *GT 6":                                                     "a formula cannot test the time of day",
 		"*IF *VALUE Queue_Status.Current_Depth *GT 5 *AND":                                          "it ends too early",
 		"*IF *VALUE Queue_Status.Current_Depth *GT 5 )":                                             "cannot be read from ) on",
 		"*IF *VALUE Queue_Status.Current_Depth *GT 'many":                                           "no closing '",
 		"*IF *VALUE Queue_Status.Current_Depth *GT *AND *VALUE Queue_Status.Input_Opens *EQ 0":      "cannot be read",
-		"*IF *VALUE Queue_Status.Current_Depth *GT 5 *AND *VALUE Channel_Status.Long_Retries *EQ 0": "it joins queues and channels",
+		"*IF *VALUE Queue_Status.Current_Depth *GT 5 *AND *VALUE Channel_Status.Long_Retries *EQ 0": "it combines queues and channels",
 	} {
 		rules, notes := imported(t, export("S", formula), Options{})
 		if rules != "" || len(notes) != 1 || !strings.HasPrefix(notes[0], "S: not imported: ") || !strings.Contains(notes[0], reason) {
@@ -116,7 +116,7 @@ func TestImport_Alerts(t *testing.T) {
 	text := strings.Replace(export("S", noReader, "ADVISE", "http://h/%zzAdvice"), "</ROW>", event, 1)
 	rules, notes := imported(t, text, Options{})
 	if line(rules, "summary") != `"${QUEUE} on ${QMGR}"` || line(rules, "runbook") != "" ||
-		!slices.Contains(notes, "S: note: its advice is left out, because it is no address: http://h/%zzAdvice") {
+		!slices.Contains(notes, "S: note: its advice is left out, because it is not a URL: http://h/%zzAdvice") {
 		t.Errorf("%s\n%q", rules, notes)
 	}
 }
@@ -141,10 +141,10 @@ func TestImport_NothingIsGuessed(t *testing.T) {
 		{command(`/bin/page to=a#b~ '~?'`), `exec: [/bin/page, "to=a#b~", "~?"]`},
 		{command(`sh -c 'echo "on &{Queue_Data.Queue_Name}" &{Queue_Data.Current_Depth} | logger'`), `exec: [sh, "-c", "echo \"on $1\" \"$2\" | logger", sh, "${QUEUE}", "${CURDEPTH}"]`},
 		{command(`/bin/ksh -ec "logger 'on &{Queue_Data.Queue_Name}'"`), `"logger 'on '\"$1\"''", sh, "${QUEUE}"]`},
-		{command(`sh -c 'echo &{Queue_Data.Queue_Name} | bash'`), "${QUEUE} is read as code"},
-		{command(`sh -c 'logger $1 &{Queue_Data.Queue_Name}'`), "${QUEUE} is read as code"},
-		{command(`ssh mq2 page &{Queue_Data.Queue_Name}`), "${QUEUE} is read as code"},
-		{command(`D:\mq\page.bat`), "a program of Windows"},
+		{command(`sh -c 'echo &{Queue_Data.Queue_Name} | bash'`), "${QUEUE} would be run as code"},
+		{command(`sh -c 'logger $1 &{Queue_Data.Queue_Name}'`), "${QUEUE} would be run as code"},
+		{command(`ssh mq2 page &{Queue_Data.Queue_Name}`), "${QUEUE} would be run as code"},
+		{command(`D:\mq\page.bat`), "a Windows program"},
 	} {
 		rules, notes := imported(t, c[0], Options{})
 		if got := rules + strings.Join(notes, "\n"); !strings.Contains(got, c[1]) {
@@ -233,7 +233,7 @@ func TestImport_CountsIncompleteRules(t *testing.T) {
 	for lost, text := range map[string]string{
 		"":                              here(noReader, "CMD", "/bin/page &Queue_Data.Host_Name"),
 		"the action":                    here(noReader, "CMD", "/bin/page | mail"),
-		"until the situation Other":     here(noReader + " *UNTIL ( *SIT Other )"),
+		"the condition *UNTIL Other":     here(noReader + " *UNTIL ( *SIT Other )"),
 		"the text of its event":         strings.Replace(here(noReader), "</ROW>", event, 1),
 		"the members of the list PAY":   export("S", noReader, "DISTRIBUTION", "PAY"),
 		"the queues of SYSTEM.CLUSTER*": here("*IF *STR Queue_Data.Queue_Name *EQ 1,'SYSTEM.CLUSTER'" + deep),

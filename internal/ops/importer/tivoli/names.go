@@ -13,8 +13,8 @@ var unsupported = map[string]string{
 	"SUM":      "*SUM compares a whole sample, and rules judge each item by itself",
 	"MIN":      "*MIN compares a whole sample, and rules judge each item by itself",
 	"MAX":      "*MAX compares a whole sample, and rules judge each item by itself",
-	"TIME":     "formulas have no time of day (*TIME); write the rule without it, and state its hours in during",
-	"DATE":     "formulas have no dates (*DATE); write the rule without it, and state its hours in during",
+	"TIME":     "a formula cannot test the time of day (*TIME); write the rule without it, and put its hours in the key during",
+	"DATE":     "a formula cannot test the date (*DATE); write the rule without it, and put its hours in the key during",
 	"HISTRULE": "*HISTRULE reads Tivoli's history, and situationd keeps none",
 }
 

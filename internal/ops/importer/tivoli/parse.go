@@ -189,7 +189,7 @@ func (p *parser) term() (*node, error) {
 	}
 	p.depth++
 	if p.depth > maxNesting {
-		return nil, fmt.Errorf("the formula has more than %d brackets in each other", maxNesting)
+		return nil, fmt.Errorf("the formula has brackets nested more than %d deep", maxNesting)
 	}
 	out, err := p.join("or")
 	if err != nil {
@@ -280,7 +280,7 @@ func (p *parser) until(out *criteria) error {
 		switch {
 		case p.take("*SIT"):
 			if out.until != "" {
-				return fmt.Errorf("*UNTIL names two situations, and until in a rule takes one")
+				return fmt.Errorf("*UNTIL names two situations, but a rule's key until takes only one")
 			}
 			out.until = p.skip().text
 		case p.take("*TTL"):

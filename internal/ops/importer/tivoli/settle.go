@@ -61,9 +61,9 @@ func sentence(p yamlfile.Problem) string {
 func (r *rule) settled(all []*rule) {
 	if r.until != "" {
 		if other := byName(all, r.until); other == nil {
-			r.losef("until the situation %s: that situation is not imported", r.until)
+			r.losef("the condition *UNTIL %s: that situation is not imported", r.until)
 		} else if !other.enabled {
-			r.notef("until the situation %s is left out, because it is not enabled", r.until)
+			r.notef("the condition *UNTIL %s is left out, because that situation is not enabled", r.until)
 		}
 	}
 	for _, a := range r.actions {
@@ -72,7 +72,7 @@ func (r *rule) settled(all []*rule) {
 			continue
 		}
 		if !slices.ContainsFunc(all, func(o *rule) bool { return o.raises(a.verb) && overlap(o.watch, r.watch) }) {
-			r.notef("nothing sets the %s back; consider on_clear: revert", a.verb)
+			r.notef("no rule restores the value that the action %s sets; consider on_clear: revert", a.verb)
 		}
 	}
 }

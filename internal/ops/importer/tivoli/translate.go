@@ -120,7 +120,7 @@ func (x *translator) kind(n *node) error {
 		}
 		return errors.New(reason)
 	case t.group == "Local_Time", t.group == "Universal_Time":
-		return fmt.Errorf("formulas have no time of day (%s); write the rule without it, and state its hours in during", t.group)
+		return fmt.Errorf("a formula cannot test the time of day (%s); write the rule without it, and put its hours in the key during", t.group)
 	case !ok && inOtherGroup(t.group):
 		return fmt.Errorf("rules have nothing like the attribute group %s", t.group)
 	case !ok:
@@ -131,7 +131,7 @@ func (x *translator) kind(n *node) error {
 		}
 		return nil
 	case x.group != "" && x.group != g && x.group != sample.GroupQMgr:
-		return fmt.Errorf("it joins %ss and %ss, and a rule watches one kind of item", x.group, g)
+		return fmt.Errorf("it combines %ss and %ss, but a rule watches only one kind of item", x.group, g)
 	}
 	x.group = g
 	return nil
@@ -165,7 +165,7 @@ func (x *translator) term(n *node, all bool) (*term, error) {
 func (x *translator) comparison(t *test, all bool) (*term, error) {
 	switch {
 	case t.function == "MISSING":
-		return nil, errors.New("*MISSING stands beside other conditions; expect in a rule does the same, but for itself")
+		return nil, errors.New("*MISSING is combined with other conditions, but its counterpart in a rule, the key expect, works only alone")
 	case t.function == "SIT":
 		return x.situation(t)
 	case t.attribute == "MQ_Manager_Status":
@@ -199,7 +199,7 @@ func (x *translator) number(t *test, a attribute) (*term, error) {
 	case "VALUE":
 	case "CHANGE", "PCTCHANGE":
 		if _, known := ourAttributes[x.group][a.ours]; !known {
-			return nil, fmt.Errorf("formulas have *%s of single attributes, and %s is %s here", t.function, t.attribute, a.ours)
+			return nil, fmt.Errorf("formulas support *%s only of a single attribute, but %s becomes the expression %s", t.function, t.attribute, a.ours)
 		}
 		left = t.function + "(" + a.ours + ")"
 	default:
@@ -237,7 +237,7 @@ func (x *translator) messagesRead(t *test) (*term, error) {
 func (x *translator) situation(t *test) (*term, error) {
 	text := reference(t.attribute)
 	if t.operator != "EQ" || !strings.EqualFold(strings.TrimPrefix(t.values[0], "*"), "TRUE") {
-		return nil, errors.New("*SIT is compared with something else than *TRUE")
+		return nil, errors.New("*SIT is compared with something other than *TRUE")
 	}
 	return &term{text: text}, nil
 }
@@ -343,7 +343,7 @@ func (x *translator) missing(t *test) error {
 	}
 	for _, name := range t.values {
 		if strings.ContainsAny(name, "*?") {
-			return fmt.Errorf("*MISSING asks for the pattern %s, and a rule expects names", name)
+			return fmt.Errorf("*MISSING asks for the pattern %s, but a rule's key expect takes only full names", name)
 		}
 	}
 	x.watch, x.expect = t.values, t.values
