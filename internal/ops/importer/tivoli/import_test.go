@@ -233,7 +233,7 @@ func TestImport_CountsIncompleteRules(t *testing.T) {
 	for lost, text := range map[string]string{
 		"":                              here(noReader, "CMD", "/bin/page &Queue_Data.Host_Name"),
 		"the action":                    here(noReader, "CMD", "/bin/page | mail"),
-		"the condition *UNTIL Other":     here(noReader + " *UNTIL ( *SIT Other )"),
+		"the condition *UNTIL Other":    here(noReader + " *UNTIL ( *SIT Other )"),
 		"the text of its event":         strings.Replace(here(noReader), "</ROW>", event, 1),
 		"the members of the list PAY":   export("S", noReader, "DISTRIBUTION", "PAY"),
 		"the queues of SYSTEM.CLUSTER*": here("*IF *STR Queue_Data.Queue_Name *EQ 1,'SYSTEM.CLUSTER'" + deep),
