@@ -67,7 +67,7 @@ for n in $hosts; do
 	on $n background daemon$n situationd run --config mq$n/etc/situationd/situationd.yaml
 done
 await 'ORDERS is (already )?(partly )?protected' on 1 situationd protect ORDERS --yes
-await 'Prometheus: .*nothing would page' on 2 situationd doctor
+await 'Prometheus: .*nobody would be alerted' on 2 situationd doctor
 `
 
 // pagingMonitor follows the steps that init has printed. The site adds only its receivers and its scrape interval.

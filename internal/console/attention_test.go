@@ -96,7 +96,7 @@ func peer(state triage.PeerState) func(*triage.Facts) {
 func TestQueue_ShowsTheStatesOfItsInstances(t *testing.T) {
 	t.Parallel()
 	for want, status := range map[string]situations.ServiceStatus{
-		"It passes when a reader gets a message": onTrial, "unserved, on probation": onTrial, "The reader on QM2 is recovering.": catchingUp,
+		"The probation ends when a reader gets a message": onTrial, "unserved, on probation": onTrial, "The reader on QM2 is recovering.": catchingUp,
 		"busy, polls every 45s, 2 unselected messages": {State: sample.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
 	} {
 		w := outage(t, ", redistribute: true", 0)
@@ -181,7 +181,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, formula.False
 			act(actions.ItemState{Intent: "revert", Failure: "not authorized"})(f)
 		}, needsYou, "not authorized"},
-		{"the breaker is open", moves, 0, func(f *triage.Facts) { f.Tripped = []statedb.Trip{{Situation: "PAY.idle"}} }, needsYou, "blocked until you release them"},
+		{"the breaker is open", moves, 0, func(f *triage.Facts) { f.Tripped = []statedb.Trip{{Situation: "PAY.idle"}} }, needsYou, "The circuit breaker has blocked"},
 		{"the journal is full", moves, 0, func(f *triage.Facts) { f.Journal = false }, needsYou, "Make room"},
 		{"marooned", moves, 0, func(f *triage.Facts) {
 			f.Warnings = []apitype.Warning{{Code: catalog.Marooned, Text: "7 are on QM4"}}
@@ -221,7 +221,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			f.Unreported, f.Protection = []string{"QM3"}, []apitype.Protection{{Queue: "PAY", State: "protected"}}
 		}, good, "on QM3 is unknown here"},
 		{"a sample hangs", moves, 0, func(f *triage.Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
-		{"standby", "", 5, func(f *triage.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
+		{"standby", "", 5, func(f *triage.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "is on the standby host"},
 		{"no items", moves, 0, func(f *triage.Facts) { f.Runner.Items = nil }, "Nothing is watched", ""},
 	} {
 		w := outage(t, c.keys, c.depth)
@@ -303,7 +303,7 @@ func TestOverview_WarnsOfBoundSenders(t *testing.T) {
 	w.facts.Sample.Rows[0].Instances[1].DefBind = "OPEN"
 	_, page := w.get(t, "/")
 	_, tab := w.get(t, "/queue/"+w.facts.Sample.Rows[0].Queue)
-	for want, page := range map[string]string{"unless their sender is bound to QM2": page, "keep their instance": tab} {
+	for want, page := range map[string]string{"unless the putting application is bound to QM2": page, "keep putting to the same instance": tab} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}

@@ -34,7 +34,7 @@ const sharedInputFix = "have the application open the queue with MQOO_INPUT_SHAR
 // checkExclusive warns that a move on IBM MQ can lock out a reader that asks for exclusive input.
 func (c *checker) checkExclusive() {
 	const (
-		fix  = sharedInputFix + ", or try again after 2042"
+		fix  = sharedInputFix + ", or retry its MQOPEN after reason code 2042"
 		harm = "while the daemon moves messages, the reader's MQOPEN can fail with 2042 (MQRC_OBJECT_IN_USE)"
 	)
 	switch exclusive, known := c.Exclusive[c.Name]; {

@@ -57,8 +57,8 @@ func (c *checker) checkDaemon(rules []coveringRule) {
 			c.addGap(rating.Breaker, rating.Missing, cmdline.For(c.Sample.QMgr, "release", "--situation", name), "the circuit breaker has stopped the actions of %s", name)
 		}
 		if limit, isSlow := c.SlowSamples[name]; isSlow {
-			c.addGap(rating.SlowSamples, rating.Unsure, "check the command server and the network to it, or raise the rule's max_wait or sample",
-				"each sample takes longer than %s, so %s decides nothing", limit, name)
+			c.addGap(rating.SlowSamples, rating.Unsure, "check the command server and the network to it, or raise the rule's max_wait or sample interval",
+				"each sample takes longer than %s, so %s makes no decisions", limit, name)
 		}
 		if c.Maintained != nil && !rules[i].Maintenance.IsEmpty() && c.Maintained(rule.Key{Situation: name, QMgr: c.Sample.QMgr, Queue: c.Name}) {
 			c.addGap(rating.Maintenance, rating.Off, "wait until the window ends, or remove it from the rule", "a maintenance window of %s is open", name)

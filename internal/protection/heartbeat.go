@@ -46,7 +46,7 @@ func (c *checker) checkHeartbeat(rules []coveringRule) {
 		effect := r.Effect(c.Sample.QMgr)
 		fix := r.Alter("KAINT(2)") // it applies at once
 		if c.Config.QueueManager.Connect.IBM() {
-			effect += "; change that, and then restart the channel on each sender"
+			effect += "; change that, and then restart the channel on each sending queue manager"
 			fix = r.AlterHeartbeat(maxWait)
 		}
 		c.addGap(rating.SlowHeartbeat, rating.Advice, fix, "%s", effect)

@@ -18,7 +18,7 @@ func CanEndAlone(h *decide.PersonHold, all []decide.PersonHold) bool {
 // releaseFix returns the step that ends only this hold. lead precedes a command.
 func (c *checker) releaseFix(lead string, h *decide.PersonHold) string {
 	if !CanEndAlone(h, c.Holds) {
-		return "release that hold in the console, because the release command would end other holds too"
+		return "release that hold in the console, because the command situationd release would end other holds too"
 	}
 	return lead + cmdline.Release(c.Sample.QMgr, h.Queue, h.Reason)
 }

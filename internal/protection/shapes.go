@@ -52,7 +52,7 @@ func (c *checker) onlyInstanceGap(r *coveringRule, cluster string, level rating.
 	case r.lever().Verb == sample.VerbPut:
 		gap.Text += "puts fail while this one is disabled"
 	default:
-		gap.Text += "its senders go on sending here"
+		gap.Text += "applications in that cluster go on putting to this one"
 	}
 	return gap
 }
@@ -90,7 +90,7 @@ func (c *checker) checkGateways(r *coveringRule) {
 		c.addGap(rating.Gateway, rating.Missing, fix, "the instance on %s is an alias of a queue elsewhere; a move from here must name its target, so no message can move there", joinNames(gateways))
 		return
 	}
-	c.addGap(rating.Gateway, rating.Limit, fix, "the instance on %s is an alias of a queue elsewhere, whose readers and room are unknown; it may get all new messages", joinNames(gateways))
+	c.addGap(rating.Gateway, rating.Limit, fix, "the instance on %s is an alias of a queue elsewhere, whose readers and free space are unknown; it may get all new messages", joinNames(gateways))
 }
 
 // AliasesWithoutBase returns the put-enabled clustered aliases whose queue is missing. Judge leaves them out, because no

@@ -46,7 +46,7 @@ func TestJudge_Shapes(t *testing.T) {
 	}{
 		{"an equal overlap", put, func(w *fixture) { w.shareInC2(2) }, rating.Protected, ""},
 		{"put, the only instance of C2", put, func(w *fixture) { w.shareInC2(1) }, rating.Unprotected, "in the cluster C2, there is no other instance"},
-		{"priority, the only instance of C2", priority, func(w *fixture) { w.shareInC2(1) }, rating.Partly, "its senders go on sending here"},
+		{"priority, the only instance of C2", priority, func(w *fixture) { w.shareInC2(1) }, rating.Partly, "applications in that cluster go on putting to this one"},
 		{"put, the other member is suspended in C2", put, func(w *fixture) { w.shareInC2(2); w.row.Instances[3].Suspended = true }, rating.Unprotected, "in the cluster C2"},
 		{"a namesake", priority, namesake(5), rating.Partly, "QM5 has a queue of this name in another cluster, C2"},
 		{"a preferred namesake", priority, namesake(7), rating.Unprotected, "no message can move"},

@@ -49,7 +49,7 @@ var (
 	NoAnswer = problem(Kind{
 		Code: "no-answer", Level: NeedsYou, Title: "No answer", Alert: "Blind",
 		Done: "situationd keeps trying to connect.",
-		Next: "Check that $QMGR runs. If it does, `doctor` on its host shows the cause.",
+		Next: "Check that $QMGR runs. If it does, find the cause by running `doctor` on its host.",
 	})
 	SampleOverdue = problem(Kind{
 		Code: "sample-overdue", Level: NeedsYou, Title: "Sample overdue", Check: CheckDaemon,
@@ -59,12 +59,12 @@ var (
 	StateNotWritten = problem(Kind{
 		Code: "state-not-written", Level: NeedsYou, Title: "State not written", Check: CheckDaemon,
 		NoAlert: "`CannotAct` follows if the fault lasts",
-		Next:    "Make room on its disk.",
+		Next:    "Make room on the daemon's disk.",
 	})
 	JournalNotWritten = problem(Kind{
 		Code: "journal-not-written", Level: NeedsYou, Title: "Journal not written", Check: CheckDaemon,
 		NoAlert: "`CannotAct` follows, unless the journal has `on_failure: warn`",
-		Next:    "Make room on its disk.",
+		Next:    "Make room on the daemon's disk.",
 	})
 	RepositoryStale = problem(Kind{
 		Code: "repository-stale", Level: NeedsYou, Title: "Repository stale", Alert: "RepositoryStale", Check: CheckStatus,
@@ -75,14 +75,14 @@ var (
 	RulesNotLoaded = problem(Kind{
 		Code: "rules-not-loaded", Level: NeedsYou, Title: "Rules not loaded", Alert: "RulesNotLoaded", Check: CheckDaemon,
 		Summary: "The rule files of $QMGR have errors",
-		Done:    "situationd goes on with their last good version.",
-		Next:    "Correct the files; `reload` on its host lists the errors.",
+		Done:    "situationd keeps using the last good version of the rule files.",
+		Next:    "To list the errors, run `reload` on the host of $QMGR. Then correct the rule files.",
 	})
 	RulesLeftOut = problem(Kind{
 		Code: "rules-left-out", Level: Pages, Title: "Rules not in force", Alert: "RulesNotLoaded", Check: CheckDaemon,
 		Summary: "situationd runs without some rules of $QMGR",
-		Done:    "situationd runs the files that load, and restores the values that the missing rules had lowered.",
-		Next:    "Correct the files; `reload` on its host lists the errors.",
+		Done:    "situationd uses the rule files that have no errors, and restores the values that the missing rules had lowered.",
+		Next:    "To list the errors, run `reload` on the host of $QMGR. Then correct the rule files.",
 	})
 	Breaker = problem(Kind{
 		Code: "breaker", Level: NeedsYou, Title: "Too many failures at once", Check: CheckStatus,
@@ -91,7 +91,7 @@ var (
 	BadRecord = problem(Kind{
 		Code: "bad-record", Level: NeedsYou, Title: "Namelist changed", Alert: "BadRecord", Check: CheckStatus,
 		Done: "situationd has left the value as it is.",
-		Next: "Set the attribute to the value that it should have; `lowered` on the host of $QMGR shows the saved values.",
+		Next: "Set the attribute to the value that it should have. To see the saved values, run `lowered` on the host of $QMGR.",
 	})
 	PeerSilent = problem(Kind{
 		Code: "peer-silent", Level: Shown, Title: "Silent peer", Alert: "PeerSilent", HidesMember: true,
@@ -101,8 +101,8 @@ var (
 	Standby         = problem(Kind{Code: "standby", Level: Shown, Title: "Standby"})
 	Observing       = problem(Kind{Code: "observing", Level: Shown, Title: "Observing only"})
 	AllOnHold       = problem(Kind{Code: "all-on-hold", Level: Shown, Title: "Everything is on hold"})
-	Drained         = problem(Kind{Code: "drained", Level: Shown, Title: "Drained", Next: "`drain --undo` ends the drain."})
-	DrainIncomplete = problem(Kind{Code: "drain-incomplete", Level: Shown, Title: "Drain incomplete", Next: "Repeat `drain` to complete the drain; `drain --undo` ends it."})
+	Drained         = problem(Kind{Code: "drained", Level: Shown, Title: "Drained", Next: "To end the drain, run `drain --undo`."})
+	DrainIncomplete = problem(Kind{Code: "drain-incomplete", Level: Shown, Title: "Drain incomplete", Next: "To complete the drain, repeat `drain`. To cancel it, run `drain --undo`."})
 	PeerDrained     = problem(Kind{Code: "peer-drained", Level: Shown, Title: "Drained peer"})
 )
 
@@ -224,7 +224,7 @@ func slowSamples(code string, level Level, title, summary string) Kind {
 	return Kind{
 		Code: code, Level: level, Title: title, Alert: "Blind", Check: CheckDaemon, Summary: summary,
 		Done: "situationd goes on sampling.",
-		Next: "Check the command server of $QMGR and the network to it. Watch fewer objects with the slowest rule, or raise its max_wait or sample.",
+		Next: "Check the command server of $QMGR and the network to it. Watch fewer objects with the slowest rule, or raise that rule's max_wait or sample interval.",
 	}
 }
 

@@ -47,7 +47,7 @@ var faultTable = map[Fault]faultWords{
 	FaultFailing:  {reader: ReaderFailing},
 	FaultUneven: {
 		reader: ReaderSlow, note: "keeps a backlog", summary: "The instance on $M keeps a backlog",
-		problem: "This instance keeps a backlog while another is empty, so its readers are slower. Messages with a short expiry are lost before they count as late.",
+		problem: "This instance keeps a backlog while another is empty, so its readers are slower. Messages with a short expiry can expire before they count as late.",
 		step:    "Check the readers of this instance, and keep max_wait below the messages' expiry.",
 	},
 	FaultOverlooked: {note: "messages wait too long", summary: "Messages wait too long on $M"},
@@ -81,9 +81,9 @@ var faultTable = map[Fault]faultWords{
 		several: "No application reads these queues on $M.",
 	},
 	FaultReturning: {
-		reader: ReaderReturning, note: "the reader keeps returning messages", summary: "The reader on $M keeps returning messages",
+		reader: ReaderReturning, note: "the reader keeps backing out or releasing messages", summary: "The reader on $M keeps backing out or releasing the same messages",
 		problem: "The reader on $M gets the same messages again and again, and releases them or backs them out.",
-		several: "The readers of these queues keep returning messages on $M.",
+		several: "The readers of these queues keep backing out or releasing the same messages on $M.",
 	},
 	FaultStalled: {reader: ReaderStalled, note: "unserved", summary: "The reader on $M has stalled", several: "The readers of these queues have stalled on $M."},
 	FaultFull:    {summary: "The queue is full on $M", step: "Start or add readers on $M, or raise the queue's MAXDEPTH. Afterwards, retry any dead letters there."},

@@ -33,7 +33,7 @@ var wordsFor = map[Reader]readerWords{
 	},
 	ReaderReturning: {
 		one: "The reader of $Q keeps returning messages", many: "Readers of $Q keep returning messages", bare: "The reader keeps returning messages",
-		next: "Read the application's log on $M to see why it releases or backs them out. Remove the cause, or have it reject them.",
+		next: "Read the application's log on $M to see why it backs out or releases the messages. Remove the cause, or have the application reject them.",
 	},
 	ReaderSlow: {
 		one: "The reader of $Q is behind", many: "Readers of $Q are behind", bare: "The reader is behind", short: "$Q behind",
@@ -168,7 +168,7 @@ func describeFlow(s *Symptom) string {
 		text += ", the only instance left"
 	}
 	if s.Bound {
-		text += ", unless their sender is bound to " + s.QMgr
+		text += ", unless the putting application is bound to " + s.QMgr
 	}
 	return text + "."
 }

@@ -66,7 +66,7 @@ func describeDiversion(list symptoms) string {
 	}
 	text := "New messages " + which + "go to " + wording.Series(namesIn(targets))
 	if diverted.has(func(s *Symptom) bool { return s.Bound }) {
-		text += ", except bound senders"
+		text += ", except from bound applications"
 	}
 	return text + "."
 }

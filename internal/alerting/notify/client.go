@@ -39,7 +39,7 @@ func repost(req *http.Request, via []*http.Request) error {
 	case req.URL.Scheme == "http" && via[len(via)-1].URL.Scheme == "https":
 		return fmt.Errorf("the request is redirected from https to %s", redactedURL(req.URL))
 	case !strings.EqualFold(req.URL.Hostname(), first.URL.Hostname()): // such as that of a login page
-		return fmt.Errorf("the request is redirected to another host, %s; name that host in url if it should get the request", req.URL.Hostname())
+		return fmt.Errorf("the request is redirected to another host, %s; if that host should get the request, write it in the key url", req.URL.Hostname())
 	case req.Method == first.Method: // after 307 and 308, net/http repeats the POST itself
 		return nil
 	case first.GetBody == nil:
@@ -70,7 +70,7 @@ func checkAccepted(resp *http.Response) error {
 	}
 	mediaType, _, err := mime.ParseMediaType(resp.Header.Get("Content-Type"))
 	if redirected := resp.Request != nil && resp.Request.Response != nil; redirected && err == nil && mediaType == "text/html" {
-		return fmt.Errorf("the request was redirected to %s, which answers with a page", redactedURL(resp.Request.URL))
+		return fmt.Errorf("the request was redirected to %s, which answers with a web page", redactedURL(resp.Request.URL))
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ func checkAlertsAccepted(resp *http.Response) error {
 		return err
 	}
 	if httpconfig.IsPage(resp) {
-		return errors.New("the answer is an HTML page, such as a login, and does not come from an Alertmanager")
+		return errors.New("the answer is an HTML page, such as a login form, and does not come from an Alertmanager")
 	}
 	return nil
 }

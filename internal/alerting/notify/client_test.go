@@ -95,7 +95,7 @@ func TestAlerts_BadRedirect_StayQueued(t *testing.T) {
 		to, want string
 		cfg      config.HTTPClientConfig
 	}{
-		{login + "/login?state=secret", login + "/login, which answers with a page", config.DefaultHTTPClientConfig},
+		{login + "/login?state=secret", login + "/login, which answers with a web page", config.DefaultHTTPClientConfig},
 		{login + "/login?state=secret", "302 Found to " + login + "/login", stays},
 		{round, "redirected 10 times", config.DefaultHTTPClientConfig},
 	} {

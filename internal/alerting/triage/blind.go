@@ -57,7 +57,7 @@ func (j *Judgement) isTooSlowFor(rule string) bool {
 
 func describeSlowSamples(j *Judgement, rules []*rule.Situation, limit time.Duration) string {
 	names := ruleNames(rules)
-	effect := wording.List(names, maxNamedQueues) + wording.Agree(len(names), " decides", " decide") + " nothing"
+	effect := wording.List(names, maxNamedQueues) + wording.Agree(len(names), " makes", " make") + " no decisions"
 	if !j.Observe && slices.ContainsFunc(rules, protects) {
 		effect += ", and a dead reader would go unnoticed"
 	}
@@ -102,7 +102,7 @@ func describeBurden(j *Judgement) string {
 		askers = covered
 	}
 	slices.SortStableFunc(askers, func(x, y *rule.Situation) int { return len(y.Actions) - len(x.Actions) })
-	text := " The inquiry of " + strings.ToUpper(string(b.Group)) + "(" + b.Name + ") costs most"
+	text := " The inquiry of " + strings.ToUpper(string(b.Group)) + "(" + b.Name + ") takes the most time"
 	if names := ruleNames(askers); len(names) > 0 {
 		text += "; " + wording.List(names, maxNamedQueues) + wording.Agree(len(names), " needs", " need") + " it"
 	}

@@ -111,7 +111,7 @@ func ownStep(j *Judgement, it *Item, s *incident.Symptom) Text {
 	case it.followsPause && isBehind(s.Reader):
 		return pauseStep(qmgr)
 	case it.isRecovering() && it.Service.Overran:
-		return Text{Plain("If that job has not ended on " + qmgr + ", find out what the application waits for, or restart it. A blocked client reconnects too.")}
+		return Text{Plain("If that job has not ended on " + qmgr + ", find out what the application waits for, or restart it. A client that has reconnected may still be blocked.")}
 	case it.fault.Step(qmgr) != "":
 		return Text{Plain(it.fault.Step(qmgr))}
 	case it.isOfReaders():

@@ -189,5 +189,5 @@ func reminders(j *Judgement) (titles []string) {
 }
 
 func adviceOnHungDisk(qmgr string) string {
-	return "Check the storage of " + qmgr + ". Do not restart it: it continues by itself when the disk answers."
+	return "Check the storage of " + qmgr + ". Do not restart the queue manager: it continues by itself when the disk answers."
 }

@@ -120,8 +120,8 @@ func (f *finder) checkRestraints() {
 	}
 	for _, t := range f.Tripped {
 		share := wording.Number(t.Opened) + " of " + wording.Number(t.Items)
-		found := f.add(catalog.Breaker, Link(t.Situation, SituationPath(t.Situation)), Plain(" opened for "+share+" objects within one interval. Its actions are blocked until you release them."))
-		found.next = Text{Code(cmdline.For(f.QMgr, "release", "--situation", t.Situation)), Plain(cmdline.OnHostOf(f.QMgr) + " continues them.")}
+		found := f.add(catalog.Breaker, Link(t.Situation, SituationPath(t.Situation)), Plain(" opened for "+share+" objects within one interval. The circuit breaker has blocked the rule's actions."))
+		found.next = Text{Plain("To continue the actions, run "), Code(cmdline.For(f.QMgr, "release", "--situation", t.Situation)), Plain(cmdline.OnHostOf(f.QMgr) + ".")}
 	}
 }
 

@@ -58,5 +58,5 @@ func describeSilence(qmgrs []string) string {
 }
 
 func (f *finder) silenceRemedy(qmgrs []string) string {
-	return "Start situationd on the host of " + wording.Series(qmgrs) + ". If it runs, " + f.DoctorCommand() + " on the host of " + f.QMgr + " shows why it cannot be reached."
+	return "Start situationd on the host of " + wording.Series(qmgrs) + ". If it already runs, find the cause by running " + f.DoctorCommand() + " on the host of " + f.QMgr + "."
 }

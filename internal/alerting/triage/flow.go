@@ -144,7 +144,7 @@ func (f Flow) Targets() string {
 func (f Flow) Caveat() string {
 	var sentences []string
 	if len(f.Unsure) > 0 {
-		sentences = append(sentences, "Whether senders reach "+wording.Series(f.Unsure)+" is not known here.")
+		sentences = append(sentences, "It is not known here whether other queue managers can reach "+wording.Series(f.Unsure)+".")
 	}
 	if f.LocalStays {
 		sentences = append(sentences, "Messages that are put on this queue manager may stay here.")
@@ -156,7 +156,7 @@ func (f Flow) Caveat() string {
 		sentences = append(sentences, "A member of several clusters also sends to the queue of this name on "+wording.Series(f.Namesakes)+".")
 	}
 	if f.Bound {
-		sentences = append(sentences, "With DEFBIND(OPEN), senders that have the queue open keep their instance.")
+		sentences = append(sentences, "With DEFBIND(OPEN), applications that have the queue open keep putting to the same instance.")
 	}
 	return strings.Join(sentences, " ")
 }

@@ -69,11 +69,11 @@ func headlineOf(j *Judgement, incidents []incident.Incident) Headline {
 	waiting, doubt := waitingUnserved(j.Items), j.doubt()
 	switch {
 	case j.Standby:
-		h.Text, h.More = j.QMgr+" is active on another host", "This daemon stands by. Only the daemon on that host knows the state of the queues."
+		h.Text, h.More = j.QMgr+" is active on another host", "This daemon is on the standby host. Only the daemon on the active host knows the state of the queues."
 		return h
 	case j.stoppedAfterDrain():
 		h.Text = j.QMgr + " is drained, and does not answer"
-		h.More = "After its start, " + cmdline.For(j.QMgr, "drain", "--undo") + " resumes it."
+		h.More = "When the queue manager runs again, resume it with " + cmdline.For(j.QMgr, "drain", "--undo") + "."
 		return h
 	case j.Runner.SampledAt.IsZero():
 		h.Text, h.More = "Not sampled yet", "situationd has not reached "+j.QMgr+" since it started."

@@ -32,7 +32,7 @@ func describeHeldGets(it *Item) hiddenFault {
 // explainHeldGets suspects a client's host only for an IBM MQ client, and only if the other instances have not stalled too.
 func explainHeldGets(it *Item) (cause string, remedy Text) {
 	held := it.Service.Held
-	stop := Text{Code(cmdline.For(it.Key.QMgr, "stop-connection", it.Key.Queue)), Plain(cmdline.OnHostOf(it.Key.QMgr) + " lists its connections. With --yes it ends them, which frees the messages.")}
+	stop := Text{Code(cmdline.For(it.Key.QMgr, "stop-connection", it.Key.Queue)), Plain(cmdline.OnHostOf(it.Key.QMgr) + " lists the reader's connections. Add --yes to end them, which frees the messages.")}
 	switch {
 	case surveyOthers(it.Row).areAllStalled():
 		return "The readers of the other instances have stalled too.", Text{Plain(incident.SharedCauseStep)}

@@ -150,7 +150,7 @@ func TestJudge_WhyMessagesStay(t *testing.T) {
 	}{
 		{"the move is due", moves, changes{besideAPeer, openFor(50 * time.Second)}, ""},
 		{"the move is overdue", moves, changes{besideAPeer, openFor(51 * time.Second)}, "their move has not begun"},
-		{"the instances are unknown", moves, changes{openFor(51 * time.Second)}, "the move's condition READY_ELSEWHERE > 0 is not true"},
+		{"the instances are unknown", moves, changes{openFor(51 * time.Second)}, "the condition for moving, READY_ELSEWHERE > 0, is not true"},
 		{"no rule", "", nil, "no rule moves them"},
 		{"a ban", "redistribute: never", nil, "a rule sets redistribute: never"},
 		{"a hold", moves, changes{func(s *fixture) { s.Holds = []decide.PersonHold{{Queue: "PAY"}} }}, "the queue is on hold"},
@@ -161,7 +161,7 @@ func TestJudge_WhyMessagesStay(t *testing.T) {
 		{"a hanging reader, with backlog", "redistribute: {backlog: true}", changes{withQueue(1, 5)}, ""},
 		{"the only instance", moves, changes{alone}, "no other instance can take them"},
 		{"the last run emptied the queue", moves, changes{afterRun(redistribute.Empty, journal.Left{})}, ""},
-		{"the last run left some", moves, changes{afterRun(redistribute.Left, journal.Left{BackedOut: 5})}, "the last run left 5 behind"},
+		{"the last run left some", moves, changes{afterRun(redistribute.Left, journal.Left{BackedOut: 5})}, "the last move left 5 behind"},
 		{"the last run was stopped", moves, changes{afterRun(redistribute.Cancelled, journal.Left{})}, "their move was stopped"},
 		{"the last run failed", moves, changes{afterRun(redistribute.Failed, journal.Left{})}, "the last attempt moved none of them"},
 		{"a run of an earlier outage", moves, changes{afterRun(redistribute.Failed, journal.Left{}), openFor(0)}, ""},
@@ -194,7 +194,7 @@ func TestJudge_ObstacleOnTheWay_IsInResponseAndRemedy(t *testing.T) {
 		change           func(*fixture)
 		response, remedy string
 	}{
-		{closed, "New messages go to QM3 if their sender has a working channel", "then run START CHANNEL(TO.QM3) on QM2."},
+		{closed, "New messages go to QM3 if the sending queue manager has a working channel", "then run START CHANNEL(TO.QM3) on QM2."},
 		{tooLong, "5 are too long; the limit", incident.ReaderNone.Step("QM2") + " Or raise it."},
 	} {
 		j := Judge(&newOutage(t, moves, c.change).Facts, nil)

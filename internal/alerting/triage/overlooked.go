@@ -102,7 +102,7 @@ const longWait = "Long wait"
 
 func describeOverlookedWait(it *Item) Text {
 	wait := "A message has waited " + yamlfile.FormatDuration(it.overlookedWait)
-	return Text{Plain(wait + ". Only a custom rule protects the queue, and "), Name(it.Key.Situation), Plain(" is not open.")}
+	return Text{Plain(wait + ". Only a custom rule protects the queue, and "), Name(it.Key.Situation), Plain(" has not detected a problem.")}
 }
 
 // overlookedWaitAdvice names the rule to change first, because protect refuses a queue that a formula covers.
@@ -113,7 +113,7 @@ func overlookedWaitAdvice(it *Item) Text {
 	}
 	return Text{
 		Plain("Check whether the reader on " + it.Key.QMgr + " hangs or is too slow. To have situationd handle such readers, first delete "),
-		Name(it.Key.Situation), Plain(" on all members, or take the queue out of it. Reload, and then run "), Code(cmdline.Own(protect...)), Plain(" on the site's first host."),
+		Name(it.Key.Situation), Plain(" on all members, or take the queue out of that rule. Reload the rules, and then run "), Code(cmdline.Own(protect...)), Plain(" on the site's first host."),
 	}
 }
 

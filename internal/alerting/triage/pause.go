@@ -21,6 +21,6 @@ func (f *Facts) hasJustPaused() bool {
 }
 
 func pauseStep(qmgr string) Text {
-	return Text{Plain("Check the disk and the host of " + qmgr + " first. It did not answer a moment ago, and its readers had to wait. " +
-		"Check them only if messages stay late.")}
+	return Text{Plain("Check the disk and the host of " + qmgr + " first. The queue manager did not answer a moment ago, and its readers had to wait. " +
+		"Check the readers only if messages stay late.")}
 }

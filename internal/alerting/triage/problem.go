@@ -77,7 +77,7 @@ func withExpiryLimit(problem Text, it *Item) Text {
 // describeWait compares the wait of a late item with its limit, without a full stop.
 func (j *Judgement) describeWait(it *Item) string {
 	if it.suspectLoops {
-		return "A message has kept coming back for over " + yamlfile.FormatDuration(maxNormalAge)
+		return "A message has been backed out or released repeatedly for over " + yamlfile.FormatDuration(maxNormalAge)
 	}
 	if it.isUndone {
 		return "Messages have waited for over " + yamlfile.FormatDuration(maxNormalAge) + ", and the lowering was undone"

@@ -30,11 +30,11 @@ func memberAdvice(text, qmgr string) string {
 func channelAdvice(env *sample.ChannelAttributes, qmgr string) Text {
 	switch {
 	case env.STATUS == "STOPPED":
-		return Text{Plain("Unless it was stopped on purpose: "), Code("START CHANNEL(" + mqsc.Quote(env.CHANNEL) + ")"), Plain(" on " + qmgr + ".")}
+		return Text{Plain("Unless the channel was stopped on purpose, run "), Code("START CHANNEL(" + mqsc.Quote(env.CHANNEL) + ")"), Plain(" on " + qmgr + ".")}
 	case env.RQMNAME != "":
 		return Text{Plain("Check that "), Name(env.RQMNAME), Plain(" and its listener run. See the "), Link("cluster", "cluster"), Plain(".")}
 	}
-	return Text{Plain("Read why it fails: "), Code("DISPLAY CHSTATUS(" + mqsc.Quote(env.CHANNEL) + ") ALL"), Plain(" on " + qmgr + ".")}
+	return Text{Plain("To see why the channel fails, run "), Code("DISPLAY CHSTATUS(" + mqsc.Quote(env.CHANNEL) + ") ALL"), Plain(" on " + qmgr + ".")}
 }
 
 // diagnosisAdvice suggests a command that shows the unknown values of an item.
@@ -46,7 +46,7 @@ func (j *Judgement) diagnosisAdvice(it *Item) Text {
 		if j.isDiskSlow() {
 			return j.slowDiskStep()
 		}
-		return Text{Plain("Check the command server of " + it.Key.QMgr + " and the network to it, or raise the rule's max_wait or sample.")}
+		return Text{Plain("Check the command server of " + it.Key.QMgr + " and the network to it, or raise the rule's max_wait or sample interval.")}
 	}
 	hasAllValues := len(it.Values) > 0 && !slices.Contains(slices.Collect(maps.Values(it.Values)), nil)
 	if it.IsCustom() && hasAllValues { // the formula itself has failed

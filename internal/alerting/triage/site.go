@@ -294,7 +294,7 @@ func OwnMember(j *Judgement) SiteMember {
 	}
 	switch {
 	case j.Standby:
-		m.Silence = "the daemon stands by, and no daemon answers for the active host"
+		m.Silence = "only the daemon on the standby host answers"
 	case !seesQueueManager(j):
 		m.Silence = "the queue manager does not answer its daemon"
 		m.SampleError = cmp.Or(j.Runner.SampleErr, "No sample has succeeded yet.")

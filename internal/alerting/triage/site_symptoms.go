@@ -98,7 +98,7 @@ func (m *SiteMember) quotedFaults() []incident.Symptom {
 	if unlisted > 0 {
 		out = append(out, incident.Symptom{
 			Kind: incident.KindRule, Level: incident.NeedsYou, QMgr: m.QMgr, Rule: "More problems",
-			Problem: "Its daemon counts " + wording.Number(unlisted) + " more.", Helps: "Open the console of " + m.QMgr + ".",
+			Problem: "Its daemon reports " + wording.Number(unlisted) + " more.", Helps: "Open the console of " + m.QMgr + ".",
 		})
 	}
 	return out
@@ -162,12 +162,12 @@ func (m *SiteMember) conditions() (out []incident.Symptom) {
 	case m.Drained != nil && m.answers():
 		add(catalog.Drained, Sentence(m.QMgr+": "+m.Drained.Summary()), undo...)
 	case m.isDrained():
-		add(catalog.Drained, m.QMgr+" was drained, and then stopped. After its start,", undo...)
+		add(catalog.Drained, m.QMgr+" was drained, and then stopped. When it runs again,", undo...)
 	case m.Awaited:
 		add(incident.KindUnknown, m.QMgr+" has not answered yet.")
 	}
 	if m.Standby {
-		add(catalog.Standby, "A daemon of "+m.QMgr+" stands by; the queue manager is active on another host.")
+		add(catalog.Standby, "A daemon of "+m.QMgr+" is on the standby host; the queue manager is active on another host.")
 	}
 	if m.Observes {
 		add(catalog.Observing, "situationd only observes, and changes nothing.")

@@ -70,20 +70,20 @@ func (s *Stall) causeRemedy(qmgr string) Text {
 		return Text{Plain("Check the channel's address. If " + member + " was rebuilt, " + s.resolveStep(qmgr))}
 	case e.ID == errorSequence:
 		return Text{Plain("Run REFRESH CLUSTER on the queue manager that was restored from a backup, " + member + " or " + qmgr +
-			". If a copy of one was started, end the copy and run it on the original.")}
+			". If a copy of either queue manager was started, end the copy, and run REFRESH CLUSTER on the original.")}
 	case e.ID == errorCertificate, e.ID == errorHandshake, e.ID == errorNeedsTLS:
 		return Text{Plain("Run "), Code(cmdline.Own("doctor")), Plain(" on the hosts of " + qmgr + " and " + member + ", and correct what it reports about TLS.")}
 	case e.Reason == mqi.MQRC_MSG_TOO_BIG_FOR_CHANNEL:
 		raise := Code("ALTER CHANNEL(" + cmdline.MQSC(s.Channel) + ") CHLTYPE(CLUSRCVR) MAXMSGL(104857600)")
 		return Text{Plain("Run "), raise, Plain(" on " + member + ".")}
 	case e.Reason == mqi.MQRC_MSG_TOO_BIG_FOR_Q:
-		return Text{Plain("Raise MAXMSGL of the message's queue on " + member + ".")}
+		return Text{Plain("Raise MAXMSGL of the destination queue on " + member + ".")}
 	case e.Reason == mqi.MQRC_Q_SPACE_NOT_AVAILABLE:
-		return Text{Plain("Free space on the disk of " + member + ". If the disk has room, raise MAXFSIZE of the message's queue.")}
+		return Text{Plain("Free space on the disk of " + member + ". If the disk has room, raise MAXFSIZE of the destination queue.")}
 	case e.Reason == mqi.MQRC_Q_FULL:
 		return Text{Plain("Start or add readers for the full queue on " + member + ", or raise its MAXDEPTH. Afterwards, retry any dead letters there.")}
 	case e.Reason != mqi.MQRC_NONE:
-		return Text{Plain("Correct the message's queue on " + member + ", or define a dead-letter queue there.")}
+		return Text{Plain("Correct the destination queue on " + member + ", or define a dead-letter queue there.")}
 	}
 	return nil
 }

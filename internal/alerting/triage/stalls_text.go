@@ -135,10 +135,10 @@ func (s *Stall) channelRemedy(qmgr string, onIBM bool) Text {
 		return Text{
 			Plain("If the host of " + member + " is lost, run "), stop, Plain(" and then "), start,
 			Plain(" on " + qmgr + ". That frees the waiting messages, except those that are bound or in doubt."),
-			Plain(" Otherwise check whether a queue on " + member + " is full, and the network."),
+			Plain(" Otherwise check the network, and whether a queue on " + member + " is full."),
 		}
 	case s.State == "RUNNING":
-		return Text{Plain("Check the disk of " + member + ", its host, whether a queue there is full, and the network. See "), status, on}
+		return Text{Plain("Check the disk of " + member + ", its host, the network, and whether a queue there is full. See "), status, on}
 	}
 	return Text{Plain("Check that " + member + " and its listener run and can be reached; the error log has the cause. Then run "), start, on}
 }

@@ -63,7 +63,7 @@ func (r *Report) explainGroup() {
 	for _, f := range r.Findings {
 		if m := grantedGroup.FindStringSubmatch(f.Fix + " " + f.Text); m != nil {
 			r.Add(apitype.CheckNote, "group", "", "the commands name the group %s, because a grant to a principal goes to its whole primary group. "+
-				"The daemon's user must be its only member on the queue manager's host. "+
+				"The daemon's user must be the only member of that group on the queue manager's host. "+
 				"Write PRINCIPAL instead where qm.ini has SecurityPolicy=user or UserExternal, as in IBM's container image", m[1])
 			return
 		}
@@ -239,7 +239,7 @@ func (j *judge) authorities() {
 		j.qmgrRights = own
 		j.Add(apitype.CheckOK, "authority", "", "%s is an administrator", j.User)
 	case !slices.Contains(own, "CONNECT"):
-		j.Add(apitype.CheckUnknown, "authority", example, "%s may not connect, so the commands run as another user, through MCAUSER or the role MQWebAdmin", j.User)
+		j.Add(apitype.CheckUnknown, "authority", example, "%s has no authority to connect, so the commands run as another user, through MCAUSER or the role MQWebAdmin", j.User)
 	default:
 		j.qmgrRights = own
 		before := len(j.Findings)
@@ -248,11 +248,11 @@ func (j *judge) authorities() {
 			j.Add(apitype.CheckUnknown, "authority", example, "the authorities of %s on %s were not checked", j.User, wording.Count(unasked, "object"))
 		}
 		if slices.ContainsFunc(j.grants(), func(g grant) bool { return g.purpose == toSuspend }) {
-			j.Add(apitype.CheckUnknown, "authority", "run accept with --suspend on a test system",
-				"SUSPEND QMGR and RESUME QMGR may need the group mqm rather than CHG, and with either %s can get every other authority", j.User)
+			j.Add(apitype.CheckUnknown, "authority", "on a test system, run situationd accept with --suspend",
+				"SUSPEND QMGR and RESUME QMGR may need the group mqm rather than CHG, and either one allows %s to obtain every other authority", j.User)
 		}
 		if len(j.Findings) == before && len(j.Refusals.Opens) == 0 {
-			j.Add(apitype.CheckOK, "authority", "", "%s has all that the rules need", j.User)
+			j.Add(apitype.CheckOK, "authority", "", "%s has all authorities that the rules need", j.User)
 		}
 	}
 }
@@ -265,7 +265,7 @@ func (j *judge) lockQueue() {
 	if j.Observe {
 		state = apitype.CheckWarning
 	}
-	j.Add(state, "authority", "DEFINE QLOCAL('"+lockQueue+"')", "the acting daemon keeps the queue %s open, which does not exist", lockQueue)
+	j.Add(state, "authority", "DEFINE QLOCAL('"+lockQueue+"')", "the queue %s does not exist; the acting daemon needs it as a lock", lockQueue)
 	j.Add(state, "authority", command("QUEUE", lockQueue, j.grantee(), "GET"), "%s needs GET on the new queue", j.User)
 }
 
@@ -311,7 +311,7 @@ func (j *judge) compare(grants []grant, held []string) {
 	if first.profile == first.object.Name && first.object != self {
 		wanted = append(wanted, slices.DeleteFunc(slices.Clone(held), func(r string) bool { return r == "NONE" || r == "CRT" })...)
 	}
-	j.Add(state, "authority", command(first.object.Type, first.profile, j.grantee(), distinct(wanted)...), "%s lacks %s on %s %s, to %s",
+	j.Add(state, "authority", command(first.object.Type, first.profile, j.grantee(), distinct(wanted)...), "%s lacks %s on %s %s, needed to %s",
 		j.User, strings.Join(distinct(lacking), ","), first.object.Type, cmp.Or(first.profile, j.Sample.QMgr), strings.Join(distinct(purposes), " and to "))
 	if first.object.Type == "QUEUE" && !strings.Contains(first.profile, "*") {
 		j.Findings[len(j.Findings)-1].Queues = []string{first.profile}

@@ -128,7 +128,7 @@ func (x *examination) accepted() {
 	test := fmt.Sprintf(steps, command)
 	switch report, path := accept.Last(x.data, q); {
 	case report == nil:
-		x.report.Add(apitype.CheckUnknown, "acceptance", test, "the daemon was not tested on this system with connect: %s yet", q.Connect)
+		x.report.Add(apitype.CheckUnknown, "acceptance", test, "the daemon has not yet been tested on this system with connect: %s", q.Connect)
 	case !report.Passed():
 		x.report.Add(apitype.CheckMissing, "acceptance", "fix the faults in that report; then, "+test, "%s, %s", report.Summary(), path)
 	case len(report.Details) > 0 && !slices.Equal(report.Details, accept.Details(q)):

@@ -60,7 +60,7 @@ func (x *examination) host() {
 	isRunning := x.running.QMgr != ""
 	switch {
 	case rootFile != "" && !isRunning:
-		x.report.Add(apitype.CheckMissing, "data folder", chown, "%s belongs to root, so the daemon may not start as the folder's owner", rootFile)
+		x.report.Add(apitype.CheckMissing, "data folder", chown, "%s belongs to root, so the daemon might fail to start as the folder's owner", rootFile)
 	case rootFile != "" && os.Geteuid() != 0: // a daemon that runs as root is about to hand the file over
 		x.report.Add(apitype.CheckWarning, "data folder", chown, "%s belongs to root, so the daemon may be unable to use it", rootFile)
 	case err != nil && isServiceFolder(x.data):
@@ -141,7 +141,7 @@ func askReady(ctx context.Context, e *config.Endpoint) (notify.ClockOffset, erro
 		return 0, fmt.Errorf("it answers %s", answer.Status)
 	}
 	if httpconfig.IsPage(answer) {
-		return 0, errors.New("it answers with an HTML page, such as a login; check the address and its credentials under alertmanagers")
+		return 0, errors.New("it answers with an HTML page, such as a login form; check the address and its credentials under alertmanagers")
 	}
 	return notify.ClockOffset(0).After(answer.Header, time.Now()), nil
 }

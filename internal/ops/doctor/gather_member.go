@@ -52,7 +52,7 @@ func (x *examination) channelTLS(ctx context.Context, link *backend.Link, status
 	if text := x.member.AwaitedRestart(status); text != "" {
 		x.report.Add(apitype.CheckMissing, "tls", "", "%s", text)
 	} else if status["CHLTLS"] == "REQUIRED" {
-		x.report.Add(apitype.CheckOK, "tls", "", "channels without SSLCIPH need a member's certificate")
+		x.report.Add(apitype.CheckOK, "tls", "", "channels without SSLCIPH are accepted only with a member's certificate")
 	}
 	for _, r := range x.member.Risks(&clusterfile.Definitions{Channels: display("CHANNEL"), Partners: display("CLUSQMGR")}) {
 		x.report.Add(apitype.CheckWarning, "tls", r.Fix, "%s", r.Text)

@@ -34,7 +34,7 @@ func (x *examination) askPeers(ctx context.Context) {
 	}
 	errs := x.peers.FileErrors()
 	for _, err := range errs {
-		x.report.Add(apitype.CheckMissing, "members", "", "the previous members stay in force: %v", err)
+		x.report.Add(apitype.CheckMissing, "members", "", "the previous list of members stays in force: %v", err)
 	}
 	if len(errs) > 0 {
 		return
@@ -43,7 +43,7 @@ func (x *examination) askPeers(ctx context.Context) {
 	if slices.ContainsFunc(all, func(m peers.Member) bool { return m.QMgr == x.report.QMgr }) {
 		x.report.Add(apitype.CheckOK, "members", "", "%s; the daemon asks those that share a queue with %s", wording.Count(len(all), "member"), x.report.QMgr)
 	} else {
-		x.report.Add(apitype.CheckWarning, "members", "add it to the members file on every host",
+		x.report.Add(apitype.CheckWarning, "members", "add this queue manager to the members file on every host",
 			"%s is not among the %s, so other daemons do not ask this one", x.report.QMgr, wording.Count(len(all), "member"))
 	}
 }

@@ -29,7 +29,7 @@ func TestAccepted_OnlyForTheTestedConnection(t *testing.T) {
 	client, web := tested, tested
 	client.MQI.Binding, web.Connect = "client", config.MQWeb
 	for want, q := range map[string]config.QueueManager{
-		"ok: acceptance": tested, "unknown: acceptance: this connection (client, ": client, "unknown: acceptance: the daemon was not tested": web,
+		"ok: acceptance": tested, "unknown: acceptance: this connection (client, ": client, "unknown: acceptance: the daemon has not yet been tested": web,
 	} {
 		x := &examination{cfg: &config.Config{QueueManager: q}, data: data, report: &Report{}}
 		x.accepted()

@@ -11,7 +11,7 @@ import (
 // AddOwnUser notes that the queue manager saw the user of this process, which need not be the daemon's.
 func (r *Report) AddOwnUser(q *config.QueueManager) {
 	if usesSystemUser(q) {
-		r.Add(apitype.CheckNote, "user", "run doctor again while the daemon runs with this file", "these checks ran as %s; a daemon of another user has other authorities", ProcessUser())
+		r.Add(apitype.CheckNote, "user", "run doctor again while the daemon runs with this file", "these checks ran as %s; a daemon that runs as another user may have other authorities", ProcessUser())
 	}
 }
 

@@ -51,7 +51,7 @@ func checkProxyLogin(report *Report, h *config.HTTP, users []string) {
 		report.Add(apitype.CheckNote, "proxy", "", text, h.WebConfig)
 		return
 	}
-	report.Add(apitype.CheckWarning, "proxy", "add a user who is no operator, and make the proxy send that password; or remove http.proxy, and pass the users' own logins through", text, h.WebConfig)
+	report.Add(apitype.CheckWarning, "proxy", "add a user who is not an operator, and make the proxy send that password; or remove http.proxy, and pass the users' own logins through", text, h.WebConfig)
 }
 
 func (x *examination) addShortfall(check string, s *webconfig.Shortfall) {

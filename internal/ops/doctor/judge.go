@@ -133,7 +133,7 @@ func (j *judge) replies() {
 	case j.ReplyDepth == 0:
 	case j.ReplyDepth <= queues:
 		j.Add(apitype.CheckMissing, "reply queue", fmt.Sprintf("ALTER QMODEL(%s) MAXDEPTH(%d)", mqsc.Quote(replyModel(&j.Config.QueueManager)), 2*queues),
-			"it has room for %s, and the answers about %s need more", wording.Count(j.ReplyDepth, "message"), wording.Count(queues, "queue"))
+			"it has room for %s, which is too few for the replies about %s", wording.Count(j.ReplyDepth, "message"), wording.Count(queues, "queue"))
 	default:
 		j.Add(apitype.CheckOK, "reply queue", "", "has room for %s", wording.Count(j.ReplyDepth, "message"))
 	}

@@ -92,7 +92,7 @@ func TestJudge_Findings(t *testing.T) {
 		}, want: "missing: authority: sitd lacks INQ on QUEUE TO.QM3"},
 		{name: "an administrator", rule: moveAway, facts: func(f *Facts) { f.Rights = map[Object][]string{self: {"ALL"}} }},
 		{name: "mqm grants nothing", rule: moveAway, facts: func(f *Facts) { f.InMQM = true },
-			want: "note: group mqm: sitd is in the group mqm, yet is no administrator. Under LDAP authorization that group grants nothing"},
+			want: "note: group mqm: sitd is in the group mqm, but is not an MQ administrator. Under LDAP authorization that group grants nothing"},
 		{name: "LDAP", rule: moveAway, facts: func(f *Facts) { f.Status["LDAPCONN"] = "CONNECTED" }, want: "note: group mqm: QM2 uses an LDAP server"},
 		{name: "LDAP only for passwords", rule: moveAway, facts: func(f *Facts) {
 			f.InMQM, f.Status["LDAPCONN"], f.Rights[self] = true, "CONNECTED", []string{"ALL"}
@@ -111,7 +111,7 @@ func TestJudge_Findings(t *testing.T) {
 		{name: "MONQ off on the queue and the queue manager", rule: lowerByPut + hangs, row: unmonitored, facts: func(f *Facts) { f.QMgr["MONQ"] = "NONE" },
 			want: "missing: monitoring: the rules use LGETAGE, which Q lacks, because MONQ is off: ALTER QMGR MONQ(MEDIUM) and ALTER QLOCAL('Q') MONQ(MEDIUM)"},
 		{name: "a queue name in the wrong case", rule: strings.Replace(hangs[5:], "Q}", "[A, q]}", 1), row: func(r *sample.Row, _ *sample.Attributes) { r.Clusters = nil },
-			facts: func(f *Facts) { f.Rights[self] = []string{"ALL"} }, want: "missing: queues: there is no such queue, or the user may not display it: A, q; Q exists"},
+			facts: func(f *Facts) { f.Rights[self] = []string{"ALL"} }, want: "missing: queues: there is no such queue, or the user has no authority to display it: A, q; Q exists"},
 		{name: "a queue of another member", rule: lowerByPut + strings.Replace(hangs, "Q}", "FAR}", 1),
 			facts: func(f *Facts) {
 				f.Elsewhere, f.RulesElsewhere = map[string]bool{"FAR": true}, map[string]bool{"Hangs": true}
@@ -128,7 +128,7 @@ func TestJudge_Findings(t *testing.T) {
 		{name: "no command server", rule: moveAway, facts: func(f *Facts) { f.Status["CMDSERV"] = "STOPPED" },
 			want: "missing: command server: is STOPPED, so no command of the daemon gets an answer: strmqcsv QM2"},
 		{name: "a small reply queue", rule: moveAway, facts: func(f *Facts) { f.ReplyDepth = 1 },
-			want: "missing: reply queue: it has room for 1 message, and the answers about 1 queue need more: ALTER QMODEL(SYSTEM.DEFAULT.MODEL.QUEUE) MAXDEPTH(2)"},
+			want: "missing: reply queue: it has room for 1 message, which is too few for the replies about 1 queue: ALTER QMODEL(SYSTEM.DEFAULT.MODEL.QUEUE) MAXDEPTH(2)"},
 		{name: "an unknown time zone", rule: moveAway, facts: func(f *Facts) {
 			f.Unreadable, f.Rights[self] = []string{ibmmq.UnknownZone("QM2")}, []string{"ALL"}
 		},

@@ -16,7 +16,7 @@ func (f *Facts) wayGrants(l *grantList) {
 	l.state = apitype.CheckWarning
 	rights, purpose := "DSP,INQ", "see messages that wait for a channel"
 	if f.Config.QueueManager.Features().Messages {
-		rights, purpose = "DSP,INQ,BROWSE", "page for late messages that wait for a channel"
+		rights, purpose = "DSP,INQ,BROWSE", "raise a critical alert for late messages that wait for a channel"
 	}
 	l.transmissionQueues(rights, purpose)
 	for _, name := range f.OwnTransmissionQueues {

@@ -14,7 +14,7 @@ import (
 func (j *judge) observed() map[string]bool {
 	if j.PartlySurveyed {
 		j.Add(apitype.CheckWarning, "queues", "grant DSP on all queues, as in examples/ibm-mq-authorities.mqsc",
-			"the user may not display some queues, and observing rules leave these out; IBM MQ writes AMQ8245W to its error log for each")
+			"the user has no authority to display some queues, so observing rules skip them; IBM MQ writes AMQ8245W to its error log for each")
 	}
 	var all grouped
 	names := map[string]bool{}

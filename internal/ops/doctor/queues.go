@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/situations/sample"
 )
 
-const silentMember = "a member that does not answer may have one"
+const silentMember = "a member that does not answer may have an instance"
 
 // watched checks that the rules find their queues, channels and listeners.
 func (j *judge) watched() {
@@ -34,7 +34,7 @@ func (j *judge) watched() {
 		state := apitype.CheckMissing
 		why := "there is no such queue"
 		if j.Config.QueueManager.Features().Careful { // a queue that may not be displayed can look absent
-			why += ", or the user may not display it"
+			why += ", or the user has no authority to display it"
 		}
 		if j.LacksAnswers {
 			state = apitype.CheckUnknown
@@ -84,7 +84,7 @@ func (j *judge) loggedRefusals() {
 	}
 	if len(commands) > 0 {
 		j.Add(apitype.CheckWarning, "authority", "grant DSP on all objects that these names cover, or narrow the rules",
-			"every sample repeats %s, and IBM MQ writes AMQ8245W to its error log for each object that the user may not display",
+			"every sample repeats %s, and IBM MQ writes AMQ8245W to its error log for each object that the user has no authority to display",
 			wording.List(distinct(commands), maxNamed))
 	}
 }

@@ -18,7 +18,7 @@ func OlderRelease(status map[string]string) string {
 	if release == "" {
 		release = "0.12.0 or an earlier one" // they name none
 	}
-	return fmt.Sprintf("the queue manager still runs release %s, and its daemon %s; read \"Action required\" in the changelog, and then restart the queue manager",
+	return fmt.Sprintf("the queue manager still runs release %s, but its daemon runs %s; read \"Action required\" in the changelog, and then restart the queue manager",
 		release, api.Release)
 }
 

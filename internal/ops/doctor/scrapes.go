@@ -18,8 +18,8 @@ func (r *Report) AddScrapes(s *apitype.Scrapes) {
 		return
 	}
 	const check = "Prometheus"
-	const risk = "nothing would page for the loss of this host, its daemon or its queue manager"
-	fix := "set up Prometheus as in the manual's paging.md; " + cmdline.Own("init") + " on the site's first host prints the steps; after init --clients, the files are in its folder operator"
+	const risk = "nobody would be alerted to the loss of this host, its daemon or its queue manager"
+	fix := "set up Prometheus as in the manual's paging.md; " + cmdline.Own("init") + " on the site's first host prints the steps; if you used init --clients, the files are in the subfolder \"operator\" of its output"
 	pause := time.Duration(s.PauseS) * time.Second
 	switch {
 	case pause > maxScrapePause:
@@ -27,6 +27,6 @@ func (r *Report) AddScrapes(s *apitype.Scrapes) {
 	case !s.Seen:
 		r.Add(apitype.CheckNote, check, fix, "no scrape since the daemon's start %s ago; without one, "+risk, wording.Duration(pause))
 	default:
-		r.Add(apitype.CheckOK, check, "", "scrapes the daemon; with prometheus.rules.yml and an Alertmanager, it also pages for a lost host")
+		r.Add(apitype.CheckOK, check, "", "scrapes the daemon; with prometheus.rules.yml and an Alertmanager, it also alerts you if a host is lost")
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 // idleFixes has the remedies for the obstacles to `to_idle` that have one.
 var idleFixes = map[string]string{
-	sampler.IdleLacksKey:     "give the rule to_idle on every member",
+	sampler.IdleLacksKey:     "add to_idle to the rule on every member",
 	sampler.IdleLacksMonQ:    "set MONQ(MEDIUM) on the queue",
 	sampler.IdleLacksBackout: "make BOQNAME a local queue, and give the daemon DSP on it",
 }
@@ -57,9 +57,9 @@ func (j *judge) idleObstacle(s *rule.Situation, row *sample.Row) (why, fix strin
 	}
 	switch {
 	case !s.Quick:
-		return "it sets sample, for or clear_for", "leave them out"
+		return `it sets the key "sample", "for" or "clear_for"`, "remove those keys from the rule"
 	case s.IgnoreBehind:
-		return "it has behind: ignore", "leave that out"
+		return "it has behind: ignore", "remove behind: ignore from the rule"
 	case !j.Config.QueueManager.Features().Pulse:
 		return "the quick check needs connect: mqi", ""
 	case j.Pulse != nil && j.Pulse.Obstacle != nil:
@@ -80,9 +80,9 @@ func (j *judge) idleObstacle(s *rule.Situation, row *sample.Row) (why, fix strin
 		report, knowsKey := reports[row.Queue]
 		switch {
 		case !hasAnswered:
-			return "no acting daemon of " + in.QMgr + " answers", "start it, and list it under peers"
+			return "no acting daemon of " + in.QMgr + " answers", "start that daemon, and list it under peers"
 		case !knowsKey:
-			return "the daemon of " + in.QMgr + " does not report on this queue", "check its status"
+			return "the daemon of " + in.QMgr + " does not report on this queue", "check that daemon's status"
 		case report.Obstacle != "":
 			return "on " + in.QMgr + ", " + report.Obstacle, idleFixes[report.Obstacle]
 		}

@@ -107,7 +107,7 @@ func (c *Command) AwaitSafe(ctx context.Context) error {
 		c.State = next
 		switch {
 		case next.Drained == nil || len(next.Active) > 0:
-			return fmt.Errorf("%s was resumed meanwhile, and is not safe to stop; situationd actions shows which rule or person resumed it", next.QMgr)
+			return fmt.Errorf("%s was resumed meanwhile, and is not safe to stop; to see which rule or person resumed it, run situationd actions", next.QMgr)
 		case next.Safe:
 			return nil
 		case awaitsOnlyNotices(&next, c.Request.Force) && asked.Before(deadline.Add(c.Timeout/2+2*maxPause)):

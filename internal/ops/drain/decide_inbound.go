@@ -39,11 +39,11 @@ func (d *decision) describeInbound(in Inbound, onward []string) (text string, is
 	case in.QuietFor >= inboundTime:
 		return "is running; its last message came " + wording.Duration(in.QuietFor) + " ago", false
 	case d.except(in.Channel):
-		return brings + "; --except leaves it out", false
+		return brings + "; the drain ignores it because of --except", false
 	case len(onward) == 0:
 		return brings + ", which will wait there during the stop", false
 	case other >= 0 && in.From != "":
-		return brings + "; " + in.From + " also has a running channel to " + d.Peers[other].QMgr + ", so check that its senders use that one", false
+		return brings + "; " + in.From + " also has a running channel to " + d.Peers[other].QMgr + ", so check that its applications' messages use that channel", false
 	}
 	return brings + ", which may go on to " + wording.List(onward, namesInText) + ", and no other route into the cluster is known", true
 }

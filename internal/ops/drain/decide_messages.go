@@ -32,7 +32,7 @@ func (d *decision) checkQueues() {
 		}
 	}
 	if len(excepted) > 0 {
-		d.remark(apitype.DrainExcepted, "", "--except leaves out %s", wording.List(excepted, 2*namesInText))
+		d.remark(apitype.DrainExcepted, "", "because of --except, the drain ignores %s", wording.List(excepted, 2*namesInText))
 	}
 }
 
@@ -114,7 +114,7 @@ func (d *decision) describeBacklog(b *xmitq.Backlog) string {
 	case len(queues) > 0:
 		return "messages for " + wording.List(queues, namesInText) + " " + place
 	case b.Gap != xmitq.NoGap:
-		return "messages " + place + ", and the daemon cannot read whether they are only the cluster's own"
+		return "messages " + place + ", and the daemon cannot tell whether they are only internal cluster messages"
 	}
 	return ""
 }
@@ -165,17 +165,17 @@ func (d *decision) checkArrivals() {
 func describeArrival(a *Arrival) string {
 	var sources []string
 	if len(a.Members) > 0 {
-		sources = append(sources, "senders on "+wording.List(a.Members, namesInText)+", which may be bound to this instance")
+		sources = append(sources, "applications on "+wording.List(a.Members, namesInText)+", which may be bound to this instance")
 	}
 	if len(a.Applications) > 0 {
-		sources = append(sources, "the local "+wording.Agree(len(a.Applications), "sender ", "senders ")+wording.List(a.Applications, namesInText))
+		sources = append(sources, "the local "+wording.Agree(len(a.Applications), "application ", "applications ")+wording.List(a.Applications, namesInText))
 	}
 	if len(sources) == 0 {
-		sources = append(sources, "a local sender")
+		sources = append(sources, "a local application")
 	}
 	from := strings.Join(sources, ", or from ")
 	if a.IsGuess {
-		return "messages may still arrive from " + from + "; turn MONQ on for the queue, to be sure"
+		return "messages may still arrive from " + from + "; to find out, turn MONQ on for the queue"
 	}
 	return "messages still arrive from " + from
 }

@@ -30,7 +30,7 @@ func (d *decision) checkService() {
 	}
 	for _, name := range d.SoleGateways {
 		if !d.except(name) {
-			d.risk(note(apitype.DrainUnserved, name, "%s is its gateway, and knows no other instance that is put-enabled and not suspended", d.QMgr), false)
+			d.risk(note(apitype.DrainUnserved, name, "%s is the gateway for this queue, and knows no other instance that is put-enabled and not suspended", d.QMgr), false)
 		}
 	}
 	for _, gap := range d.Gaps {
@@ -164,7 +164,7 @@ func (d *decision) routeRisk(q *Queue, s *sender, served []string) (risk apitype
 	}
 	text := s.qmgr + " would not choose the served instance on " + wording.List(served, namesInText)
 	if len(s.successors) > 0 {
-		text += ", but the one on " + wording.List(s.successors, namesInText)
+		text += "; it would choose the one on " + wording.List(s.successors, namesInText)
 	}
 	risk = note(apitype.DrainNoRoute, q.Queue, "%s; compare CLWLRANK, CLWLPRTY and SUSPEND there", text)
 	risk.Passing = slices.ContainsFunc(s.successors, isDraining) // its suspension is on the way
@@ -211,7 +211,7 @@ func (d *decision) checkRepositories() {
 			continue
 		}
 		if len(others) == 0 {
-			d.remark(apitype.DrainRepository, "", "%s is the only full repository of %s; while it is down, no sender learns of a lowered instance", d.QMgr, cluster)
+			d.remark(apitype.DrainRepository, "", "%s is the only full repository of %s; while it is down, no other member learns of a lowered instance", d.QMgr, cluster)
 			continue
 		}
 		var reasons []string

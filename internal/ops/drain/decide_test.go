@@ -158,7 +158,7 @@ func TestDecide(t *testing.T) {
 		{"a sender's channel is stopped", func(s *scene) { s.cutOffQM4("STOPPED") }, "risk:no_channel", "START CHANNEL('TO.QM3') on QM4"},
 		{"a sender's channel retries", func(s *scene) { s.cutOffQM4("RETRYING") }, "risk:no_channel~", ""},
 		{"a member that does not know the queue is cut off", func(s *scene) { s.cutOffQM4("STOPPED"); s.peer("QM4").View.Successors = nil }, "safe", ""},
-		{"a sender prefers an unserved instance", func(s *scene) { s.peer("QM4").View.Successors["PAY"] = []string{"QM5"} }, "risk:no_route", "but the one on QM5"},
+		{"a sender prefers an unserved instance", func(s *scene) { s.peer("QM4").View.Successors["PAY"] = []string{"QM5"} }, "risk:no_route", "it would choose the one on QM5"},
 		{"a sender also chooses an unserved instance", (*scene).addUnservedBackup, "risk:no_route~", "also choose the instance on QM1"},
 		{"the own channel retries", func(s *scene) { s.pay().Successors, s.Members[2].State = nil, "RETRYING" }, "risk:no_channel~", "from QM2 to QM3"},
 		{"a sole gateway", func(s *scene) { s.SoleGateways = []string{"OUT"} }, "risk:unserved", "gateway"},

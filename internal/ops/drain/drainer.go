@@ -217,7 +217,7 @@ func (d *Drainer) BeginDrain(ctx context.Context, by string, r apitype.DrainRequ
 	state, err := d.suspend(ctx, by, &r)
 	if err != nil && before.Drained == nil {
 		if undoErr := d.endDrain(context.WithoutCancel(ctx), by, "the drain could not begin"); undoErr != nil {
-			err = fmt.Errorf("%w; the drain is incomplete, and %s ends it", err, cmdline.For(d.QMgr, "drain", "--undo"))
+			err = fmt.Errorf("%w; the drain is incomplete; cancel it with %s", err, cmdline.For(d.QMgr, "drain", "--undo"))
 		}
 	}
 	return state, err
@@ -376,7 +376,7 @@ func (d *Drainer) whileSampling(ctx context.Context, timeout time.Duration, chan
 func (d *Drainer) explain(err error) error {
 	switch {
 	case errors.Is(err, actions.ErrObserves):
-		return fmt.Errorf("%w: %w; restart it with observe: false, or use SUSPEND QMGR and RESUME QMGR by hand", apitype.ErrRefused, err)
+		return fmt.Errorf("%w: %w; restart the daemon with observe: false, or use SUSPEND QMGR and RESUME QMGR by hand", apitype.ErrRefused, err)
 	case errors.Is(err, actions.ErrUnavailable):
 		return fmt.Errorf("%w: %w", apitype.ErrUnavailable, err)
 	}
@@ -394,7 +394,7 @@ func (d *Drainer) explainChange(err error, verb string, clusters []string) error
 	for i, c := range clusters {
 		commands[i] = verb + " QMGR CLUSTER(" + cmdline.MQSC(c) + ")"
 	}
-	return fmt.Errorf("%w: the daemon's user may not run %s QMGR, which needs the authority CHG on %s, or perhaps the group mqm; "+
+	return fmt.Errorf("%w: the daemon's user is not authorized to run %s QMGR, which needs the authority CHG on %s, or perhaps the group mqm; "+
 		"run %s as an MQ administrator, then repeat this command",
 		apitype.ErrRefused, verb, d.QMgr, wording.Series(commands))
 }

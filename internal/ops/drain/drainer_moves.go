@@ -66,7 +66,7 @@ func (d *Drainer) moveOff(ctx context.Context, l *look, row *sample.Row, jobs []
 		d.SampleSoon() // the run needs a fresh sample to start
 		return underWay
 	case takesLocalPuts && !action.Address: // gentler than the mover's advice, PUT(DISABLED)
-		return "they cannot move now: they would return here; " + setup.Alter("QLOCAL", row.Queue, "CLWLUSEQ", "ANY") + " prevents that"
+		return "they cannot move now: MQ would put them on this instance again; to prevent that, run " + setup.Alter("QLOCAL", row.Queue, "CLWLUSEQ", "ANY")
 	}
 	return "they cannot move now: " + apitype.Text(err)
 }

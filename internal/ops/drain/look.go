@@ -130,7 +130,7 @@ func (lk *looker) peek(ctx context.Context, needs rule.Needs) (*sample.Observati
 	}
 	i := slices.IndexFunc(obs.Others, func(row sample.Row) bool { return row.Item().Group == sample.GroupQMgr })
 	if i < 0 {
-		return nil, nil, fmt.Errorf("%w: cannot read the clusters of %s; the daemon's user needs the authority DSP on it", apitype.ErrRefused, lk.QMgr)
+		return nil, nil, fmt.Errorf("%w: cannot read the clusters of %s; the daemon's user needs the authority DSP on the queue manager", apitype.ErrRefused, lk.QMgr)
 	}
 	return obs, &obs.Others[i], nil
 }

@@ -44,7 +44,7 @@ func (d *Drainer) PeerDrain(ctx context.Context, qmgr string, queues []string) (
 		return view, fmt.Errorf("%w: the parameter qmgr is needed", apitype.ErrBadRequest)
 	}
 	if err := (&apitype.DrainRequest{Except: queues}).Check(); err != nil {
-		return view, fmt.Errorf("%w: queue is the name of a queue, or *", apitype.ErrBadRequest)
+		return view, fmt.Errorf("%w: the parameter queue must be the name of a queue, or *", apitype.ErrBadRequest)
 	}
 	select {
 	case d.viewing <- struct{}{}:

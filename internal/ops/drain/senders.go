@@ -43,13 +43,13 @@ func openSenders(row *sample.Row, qmgrUseQ string) string {
 	}
 	var senders []string
 	if prefersLocal(&env, qmgrUseQ) {
-		senders = append(senders, "local senders, because of CLWLUSEQ(LOCAL)")
+		senders = append(senders, "local applications, because of CLWLUSEQ(LOCAL)")
 	}
 	if env.DEFBIND != "NOTFIXED" && !slices.Contains(row.Missing, "DEFBIND") {
-		senders = append(senders, "bound senders, because of DEFBIND("+env.DEFBIND+")")
+		senders = append(senders, "bound applications, because of DEFBIND("+env.DEFBIND+")")
 	}
 	if len(senders) == 0 {
-		senders = append(senders, "senders that are bound to this instance or name its queue manager")
+		senders = append(senders, "applications that are bound to this instance or name its queue manager")
 	}
 	return "it is open for output, and messages can still come from " + strings.Join(senders, ", and from ")
 }

@@ -77,7 +77,7 @@ func (f *findings) inSample(obs *sample.Observation) (found []finding) {
 	}
 	lost := f.rules.lostQueues(f.host)
 	for _, queue := range lost {
-		const text = "this daemon lacks the rule that lowered the instance, which stays lowered until a reader returns; "
+		const text = "this daemon lacks the rule that lowered the instance, which stays lowered until a reader reconnects; "
 		found = append(found, finding{catalog.RuleMissing, text + cmdline.RunSync() + "; if no member has the rule, protect or unprotect the queue", queue})
 	}
 	for i := range obs.Rows {
@@ -133,13 +133,13 @@ func unprepared(steps map[string]keptStep) (found []finding) {
 		case step.failure != nil:
 			text = "cannot prepare the instance again: " + step.failure.Error()
 		case step.Report == setup.StandsIn:
-			text = "the daemon has raised the priority from 0 while the other instances are out, and sets it back to 0 afterwards; to keep it raised, " + cmdline.RunProtect(queue)
+			text = "the daemon has raised the priority from 0 while no other instance is served, and sets it back to 0 after the outage; to keep it raised, " + cmdline.RunProtect(queue)
 		case step.TooOften:
-			text = fmt.Sprintf("the instance is reset again and again, so it is prepared only every %.0f minutes; add the prepared attributes to the script that defines it", setup.Pause.Minutes())
+			text = fmt.Sprintf("the instance is reset again and again, so the daemon sets its attributes only every %.0f minutes; add the attributes that protect sets to the script that defines it", setup.Pause.Minutes())
 		case step.WaitsFor != "":
-			text = "the priority stays 0, because no daemon would raise the instance on " + step.WaitsFor + " too; to raise all, " + cmdline.RunProtect(queue)
+			text = "the priority stays 0, because no daemon would raise the instance on " + step.WaitsFor + " too; to raise all instances, " + cmdline.RunProtect(queue)
 		case step.Blind:
-			text = "the priority stays 0 while the other instances are unknown; to raise all, " + cmdline.RunProtect(queue)
+			text = "the priority stays 0 while the other instances are unknown; to raise all instances, " + cmdline.RunProtect(queue)
 		default:
 			continue
 		}
@@ -152,8 +152,8 @@ func unprepared(steps map[string]keptStep) (found []finding) {
 func rebound(steps map[string]keptStep) (found []finding) {
 	for _, queue := range slices.Sorted(maps.Keys(steps)) {
 		if line := steps[queue].scriptLine; line != "" {
-			text := "a deployment set DEFBIND(OPEN), and the daemon has changed it back; add to the script: " + line +
-				"; if the order matters, " + cmdline.RunProtect(queue, "--move=false") + ", and deploy again"
+			text := "a deployment set DEFBIND(OPEN), and the daemon has changed it back; add this to the deployment script: " + line +
+				"; if the order of messages matters, " + cmdline.RunProtect(queue, "--move=false") + ", and deploy again"
 			found = append(found, finding{catalog.BindingReplaced, text, queue})
 		}
 	}

@@ -70,7 +70,7 @@ func (h *handover) try(ctx context.Context, call func(context.Context) error) bo
 	err := call(ctx)
 	if err != nil && !errors.Is(err, actions.ErrUnavailable) {
 		h.failedAt = time.Now()
-		h.host.Logger.Warn("cannot use the record of reset queues in the queue manager; after a failover they may stay at priority 0", "error", err)
+		h.host.Logger.Warn("cannot use the record of reset queues in the queue manager; after a failover those queues may stay at priority 0", "error", err)
 	}
 	return err == nil
 }

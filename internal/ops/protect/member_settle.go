@@ -61,7 +61,7 @@ func (m *Member) learnOutcome(ctx context.Context, open *openChange) apitype.Cha
 		m.deadline = time.Now().Add(min(waited/4, maxAskPause))
 		return apitype.Pending
 	}
-	m.host.Logger.Error("no member knows the outcome of an unfinished protect, so its values are put back; when the member named as decider returns, "+
+	m.host.Logger.Error("no member knows the outcome of an unfinished protect, so the previous values are restored; when the member named as decider runs again, "+
 		"compare its priorities with those of the other instances, and run protect again", "decider", open.Decider, "by", open.By)
 	return apitype.Abandoned
 }

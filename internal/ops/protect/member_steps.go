@@ -71,7 +71,7 @@ func (m *Member) Protect(ctx context.Context, by string, r apitype.ProtectReques
 		return out, fmt.Errorf("%w: %s", apitype.ErrRefused, reason)
 	}
 	if !setup.IsName(r.ID) {
-		return out, badRequest("id has 1 to 48 letters and digits")
+		return out, badRequest("the id must have 1 to 48 letters and digits")
 	}
 	if r.Step == apitype.StepWait {
 		return m.extend(&r), nil
@@ -79,7 +79,7 @@ func (m *Member) Protect(ctx context.Context, by string, r apitype.ProtectReques
 	var rules []setup.Rule
 	for _, q := range r.Queues {
 		if err := q.Rule.Check(); err != nil || q.Priority < 0 || q.Priority > 9 {
-			return out, badRequest("%v", cmp.Or(err, errors.New("a priority is at most 9")))
+			return out, badRequest("%v", cmp.Or(err, errors.New("a priority must be at most 9")))
 		}
 		rules = append(rules, q.Rule)
 	}
@@ -93,7 +93,7 @@ func (m *Member) Protect(ctx context.Context, by string, r apitype.ProtectReques
 			err = m.store(ctx, by, rules)
 		}
 	case !slices.Contains([]apitype.ProtectStep{apitype.StepAlter, apitype.StepConfirm, apitype.StepCancel}, r.Step):
-		err = badRequest("step is begin or store with queues, or alter, wait, confirm or cancel")
+		err = badRequest("the step must be one of begin, store, alter, wait, confirm or cancel; begin and store need queues")
 	case open == nil || open.ID != r.ID: // the answer has the outcome
 	case r.Step == apitype.StepAlter && open.Outcome == apitype.Pending:
 		err = m.alter(ctx, *open)
@@ -139,7 +139,7 @@ func (m *Member) begin(ctx context.Context, by string, r *apitype.ProtectRequest
 	}
 	for i := range rules {
 		if holds := decide.HoldsOn(m.host.Engine.Holds(), rules[i].Queue, nil, time.Now()); len(holds) > 0 {
-			return fmt.Errorf("%w: %s is %s; release it first", apitype.ErrRefused, rules[i].Queue, holds[0].Sentence())
+			return fmt.Errorf("%w: %s is %s; release the hold first", apitype.ErrRefused, rules[i].Queue, holds[0].Sentence())
 		}
 	}
 	open := &openChange{ID: r.ID, By: by, Decider: r.Decider, Outcome: apitype.Pending, Rules: rules}

@@ -245,7 +245,7 @@ func checkReleases(r *setup.Rule, daemons ...*inspected) error {
 	if len(old) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the rule of %s cannot go to %s: a daemon of release 0.12.0 or earlier accepts no %s; upgrade situationd there, or protect the queue with %s",
+	return fmt.Errorf("the rule of %s cannot be stored on %s: a daemon of release 0.12.0 or earlier accepts no %s; upgrade situationd there, or protect the queue with %s",
 		r.Queue, wording.List(slices.Compact(slices.Sorted(slices.Values(old))), maxNamed), refused, cure)
 }
 

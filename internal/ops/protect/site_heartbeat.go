@@ -29,6 +29,6 @@ func (s *Site) NoteHeartbeats(plans []*setup.Plan) {
 		note += ", and likewise on " + wording.List(qmgrs[1:], maxNamed)
 	}
 	if note != "" {
-		s.cmd.Reporter.Note("Note: " + note + ". Then restart the channel on each sender, with STOP CHANNEL and START CHANNEL.")
+		s.cmd.Reporter.Note("Note: " + note + ". Then restart the channel on each sending queue manager, with STOP CHANNEL and START CHANNEL.")
 	}
 }

@@ -103,12 +103,12 @@ func (s *Site) apply(ctx context.Context, plans []*setup.Plan) error {
 	r.hosts = hosts
 	r.decider = hosts[0].Status.QMgr
 	if !r.step(ctx, hosts[:1], apitype.StepBegin, apitype.Pending) || !r.step(ctx, hosts[1:], apitype.StepBegin, apitype.Pending) || !r.step(ctx, hosts, apitype.StepAlter, apitype.Pending) {
-		err := r.failure("the members put their values back; run protect again when that is fixed")
+		err := r.failure("the members restore their previous values; correct the fault, and run protect again")
 		r.step(ctx, hosts, apitype.StepCancel, "")
 		return err
 	}
 	if !r.step(ctx, hosts[:1], apitype.StepConfirm, apitype.Confirmed) {
-		return r.failure("all members keep the change or all put it back, as that member decides; run protect again")
+		return r.failure("that member decides whether all members keep the change or all undo it; run protect again")
 	}
 	r.step(ctx, hosts[1:], apitype.StepConfirm, apitype.Confirmed)
 	r.step(ctx, others, apitype.StepStore, "")

@@ -17,7 +17,7 @@ func TestCheckReleases_RefusesWhatTheLastReleaseCannotStore(t *testing.T) {
 		"--served always": {Served: []string{"!Sun UTC"}},
 		"--max-job 1s":    {Move: &setup.Move{MaxJob: "300ms"}},
 	} {
-		if err := checkReleases(r, current, old); err == nil || !strings.Contains(err.Error(), "cannot go to QM2:") || !strings.HasSuffix(err.Error(), cure) {
+		if err := checkReleases(r, current, old); err == nil || !strings.Contains(err.Error(), "cannot be stored on QM2:") || !strings.HasSuffix(err.Error(), cure) {
 			t.Errorf("%s: got %v", r, err)
 		}
 		if err := checkReleases(r, current); err != nil {

@@ -41,7 +41,7 @@ func (s *Site) testWays(ctx context.Context, plans []*setup.Plan) (hasResult boo
 		notes = append(notes, untested(d.Status.QMgr, answers[i].Channels, errs[i])...)
 	}
 	if more := len(notes) - maxUntestedNotes; more > 0 {
-		notes = append(notes[:maxUntestedNotes], "also not tested: "+wording.Count(more, "more channel")+"; situationd doctor names those of its host")
+		notes = append(notes[:maxUntestedNotes], "also not tested: "+wording.Count(more, "more channel")+"; to list a host's channels, run situationd doctor there")
 	}
 	for _, note := range notes {
 		s.cmd.Reporter.Note(note)

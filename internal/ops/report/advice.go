@@ -73,7 +73,7 @@ func (q *Queue) advise() (Advice, string) {
 		return Prepare, strings.Join(findings, ", ")
 	}
 	if reason := q.leastRead(func(in *Instance) bool { return *in.Read < enoughPercent }); reason != "" {
-		return Protect, reason + "; if the pauses are planned, set served in the rule"
+		return Protect, reason + "; if the pauses are planned, set the rule's key served"
 	}
 	return Protect, ""
 }
@@ -87,7 +87,7 @@ func (q *Queue) adviseOnPauses() (Advice, string) {
 		return Leave, reason
 	}
 	if reason := q.leastRead(func(in *Instance) bool { return in.routine && in.FirstHand }); reason != "" {
-		return Unknown, reason + ", but MONQ was off, so a reader that polls was not noticed"
+		return Unknown, reason + ", but MONQ was off, so a reader that polls would not have been noticed"
 	}
 	if reason := q.leastRead(func(in *Instance) bool { return in.routine }); reason != "" {
 		return Unknown, reason + ", but a peer may not notice a reader that polls; use --members"

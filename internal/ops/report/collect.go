@@ -337,7 +337,7 @@ func (c *collector) part(p Period, done *tally) *Part {
 		out.Queues = append(out.Queues, entry)
 	}
 	if len(cut) > 0 {
-		out.addNote("the readers of %s came and went too often for one report, so the end of their time is unknown; choose a shorter time", wording.List(cut, 3))
+		out.addNote("the readers of %s came and went too often for one report, so the last part of the period is unknown for those queues; choose a shorter period", wording.List(cut, 3))
 	}
 	if c.tooMany {
 		out.addNote("the samples have more than %d queues, and the others are left out", maxQueues)

@@ -117,7 +117,7 @@ func TestCollector_Rows(t *testing.T) {
 			}
 			row.Missing = []string{"MSGAGE", "LGETAGE"}
 			return define(func(a *sample.Attributes) { a.IPPROCS = during(m%10, 0, 1) })(m, row)
-		}, "Q 2 survey 5 9m 0 0s 0s 0 0 0 - unknown: read 25 % of the time on QM1, but MONQ was off, so a reader that polls was not noticed"},
+		}, "Q 2 survey 5 9m 0 0s 0s 0 0 0 - unknown: read 25 % of the time on QM1, but MONQ was off, so a reader that polls would not have been noticed"},
 	} {
 		q := testQueue{qmgrs: "QM1 QM2"}
 		r := merge(collect(t, hours(1), maxSpans, func(m int) []sample.Row {

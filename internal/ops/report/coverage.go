@@ -20,11 +20,11 @@ func shortage(part *Part, s *Sources, stored int64, lastFailure error) string {
 	case percent(sampled.length(), period.length()) >= enoughPercent:
 		return ""
 	case s.Keep > 0 && s.Size == 0:
-		return "the daemon records no samples; remove samples: {size: off} from its file, and restart it"
+		return "the daemon records no samples; remove samples: {size: off} from the configuration file, and restart the daemon"
 	case lastFailure != nil && strings.Contains(lastFailure.Error(), situations.ErrStandby.Error()): // a record has only the text
 		return ""
 	case len(sampled) == 0 && lastFailure == nil:
-		return "no samples were recorded in this time; the daemon records them while it runs with a rule, such as the one in survey.yaml"
+		return "no samples were recorded in this period; the daemon records them while it runs with a rule, such as the one in survey.yaml"
 	case len(sampled) > 0 && percent(period.To-sampled[0].From, period.length()) < enoughPercent:
 		return lateStart(s, stored, time.Duration(period.To-sampled[0].From)*time.Millisecond)
 	case lastFailure != nil:
@@ -41,7 +41,7 @@ func lateStart(s *Sources, stored int64, recorded time.Duration) string {
 	case s.Keep > 0 && recorded >= s.Keep:
 		return "the oldest samples were removed; raise samples: {keep} in the configuration file"
 	}
-	return "the samples begin later than the report; wait until the daemon has recorded more"
+	return "the samples begin after the start of the report's period; wait until the daemon has recorded more"
 }
 
 // sufficientSince returns the earliest time from which there are enough samples until the end, or 0.

@@ -76,18 +76,18 @@ func Gather(ctx context.Context, s *Sources, p Period, progress func(percent int
 	done.settleRuns(completeSince)
 	part := c.part(p, done)
 	if errMoves != nil {
-		part.addNote("cannot %v; MOVED comes from the journal, which lacks the runs that a crash ended", errMoves)
+		part.addNote("cannot %v; MOVED comes from the journal, which lacks the moves that a crash interrupted", errMoves)
 	}
 	switch {
 	case damaged > 1:
-		part.addNote("%s; the time of this and %s counts as unknown", cause, wording.Count(damaged-1, "more damaged file"))
+		part.addNote("%s; the period covered by this file and %s counts as unknown", cause, wording.Count(damaged-1, "more damaged file"))
 	case damaged == 1:
-		part.addNote("%s; its time counts as unknown", cause)
+		part.addNote("%s; the period covered by this file counts as unknown", cause)
 	default:
 		part.Shortage = shortage(part, s, stored, c.lastFailure)
 	}
 	if done.full() {
-		part.addNote("the journal has more than %d lowerings and moves in this time, and the oldest are left out; choose a shorter time", maxEvents)
+		part.addNote("the journal has more than %d lowerings and moves in this period, and the oldest are left out; choose a shorter period", maxEvents)
 	}
 	return part, nil
 }

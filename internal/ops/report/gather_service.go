@@ -26,7 +26,7 @@ const (
 // Errors of Service.Part.
 var (
 	ErrBusy  = errors.New("too many requests wait for a report; try again later")
-	ErrEnded = errors.New("the daemon ends")
+	ErrEnded = errors.New("the daemon is stopping")
 )
 
 // Request asks for a part. Requests with the same Key share one result, even though a relative time such as

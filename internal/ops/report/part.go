@@ -66,7 +66,7 @@ func (p *Part) CheckFrom(qmgr string) error {
 	if err := p.Check(); err != nil || p.QMgr == qmgr {
 		return err
 	}
-	return fmt.Errorf("the report is that of %.48q", p.QMgr)
+	return fmt.Errorf("the report is for another queue manager, %.48q", p.QMgr)
 }
 
 // PartQueue is a local queue. All times are Unix milliseconds.

@@ -238,8 +238,8 @@ func (r *Report) queueNotes(explained []string) (out []string) {
 		}
 	}
 	add("many samples have no values for %s; if status warns that observing rules are sampled less often, observe fewer queues at a time", seldom)
-	add("MONQ is off for %s, so the report notices neither readers that poll nor how long messages wait; report -o mqsc prints the commands", noMonQ)
-	add("MOVED leaves out messages whose move is in doubt: %s; each is on exactly one queue, and actions --message shows its target", inDoubt)
+	add("MONQ is off for %s, so the report notices neither readers that poll nor how long messages wait; for the commands that turn it on, run situationd report -o mqsc", noMonQ)
+	add("MOVED leaves out messages whose move is in doubt: %s; each is on exactly one queue, and you can see its target with situationd actions --message", inDoubt)
 	return out
 }
 

@@ -81,7 +81,7 @@ func TestAdvice_UnreadMessages_AreNeverLeft(t *testing.T) {
 		"one instance":                 {one(unread), startReader},
 		"its only reader has died":     {one([]Span{pause(100, 168, 3)}), startReader},
 		"triggered":                    {[]*Part{triggered, pausedPart("QM2", p, nil)}, startReader},
-		"nightly readers have died":    {two(diesAfterNights, diesAfterNights), "protect: read 41 % of the time on QM1; if the pauses are planned, set served in the rule"},
+		"nightly readers have died":    {two(diesAfterNights, diesAfterNights), "protect: read 41 % of the time on QM1; if the pauses are planned, set the rule's key served"},
 		"the messages were read":       {one([]Span{pause(0, 160, 10)}), "leave: one instance"},
 		"the messages have expired":    {one([]Span{pause(0, 160, 10), pause(160, 168, 0)}), "leave: one instance"},
 		"the report ends at night":     {two(nil, nights), "leave: read 58 % of the time on QM2"},

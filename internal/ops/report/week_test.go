@@ -326,7 +326,7 @@ func TestReport_BothHosts(t *testing.T) {
 	expect(t, merge(first, second), wholeHeadline, "Q 2 survey 1 10m 100 10m 9m 0 0 0 - protect")
 	expect(t, merge(second), "2026-12-01 to 2026-12-01, 1 of 1 queue manager, samples for 50.0 % of the time",
 		"Q 2 survey 1 5m 100 10m 5m 0 0 0 - unknown: samples for 50 % of the time on QM1",
-		"QM1: the samples begin later than the report; wait until the daemon has recorded more, or use --since 2026-12-01T01:00:00Z")
+		"QM1: the samples begin after the start of the report's period; wait until the daemon has recorded more, or use --since 2026-12-01T01:00:00Z")
 }
 
 // When the clock is set back, an outage in either pass through the repeated hour counts. The hour counts once.
@@ -350,7 +350,7 @@ func TestReport_DamagedLog(t *testing.T) {
 	}
 	expect(t, merge(partOf(t, s, p)), "2026-12-01 to 2026-12-01, 1 of 1 queue manager, samples for 75.0 % of the time",
 		"Q 2 survey 1 4m 640 64m 3m 0 0 0 - unknown: samples for 75 % of the time on QM1",
-		"QM1: cannot read the sample log "+path+": not a sample log of situationd; its time counts as unknown")
+		"QM1: cannot read the sample log "+path+": not a sample log of situationd; the period covered by this file counts as unknown")
 }
 
 func TestReport_TooFewSamples(t *testing.T) {

@@ -39,8 +39,8 @@ func (s *script) endComment(line string) {
 func (r *Report) WriteMQSC(w io.Writer) error {
 	var s script
 	r.writePreface(s.comment)
-	s.comment("Nothing was run. Run the command of a queue on all its queue managers at the same time: " +
-		"until all instances have the priority, the messages go to those that have it.")
+	s.comment("Nothing was run. Run each queue's command on all its queue managers at the same time: " +
+		"until all instances have the new priority, only the changed instances get messages.")
 	if slices.ContainsFunc(r.Queues, func(q Queue) bool { return q.lacksMonQ() && q.needsCommands() }) {
 		s.comment("MONQ(NONE) on a queue manager overrules its queues. Run ALTER QMGR MONQ(MEDIUM) there too.")
 	}
@@ -83,7 +83,7 @@ func (s *script) queue(q *Queue) {
 	case q.Lowered > 0 || q.loweredBefore:
 		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because a rule may have lowered it. See situationd lowered.")
 	case !setup.IsName(q.Name):
-		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because this is not a name of IBM MQ.")
+		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because this is not a valid IBM MQ name.")
 	default:
 		propose = true
 		if !q.confirmed {
@@ -92,7 +92,7 @@ func (s *script) queue(q *Queue) {
 	}
 	if bound := q.where(func(in *Instance) bool { return in.DefBind != "" && in.DefBind != "NOTFIXED" }); len(bound) > 0 {
 		remarks = append(remarks, "DEFBIND is not NOTFIXED on "+strings.Join(bound, ", ")+": a program that has the queue open goes on sending to a lowered instance. "+
-			"With NOTFIXED its messages may go to several instances, in any order, so the application's owner decides.")
+			"With NOTFIXED its messages may go to several instances, in any order, so ask the application's owner first.")
 	}
 	if !propose && len(remarks) == 0 && !q.lacksMonQ() {
 		return

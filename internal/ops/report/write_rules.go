@@ -26,7 +26,7 @@ func (r *Report) WriteRules(w io.Writer) error {
 	var b strings.Builder
 	comment := func(text string) { b.WriteString(strings.TrimSpace(ruletext.Comment(printable(text))) + "\n") }
 	r.writePreface(comment)
-	comment("These rules only observe. Remove observe: true when each \"would\" in `situationd actions` is right.")
+	comment("These rules only observe. `situationd actions` lists what they would do. If you agree with each entry, remove observe: true.")
 	comment("They move no messages: MQ cannot tell whether their order matters, so the application's owner decides.")
 	var protected []*Queue
 	var unprepared []string
@@ -45,7 +45,7 @@ func (r *Report) WriteRules(w io.Writer) error {
 		comment("Left out until prepared: " + wording.List(unprepared, maxNamed) + ".")
 	}
 	if len(protected) == 0 {
-		comment("No queue has the advice protect.")
+		comment("The report does not advise protecting any queue.")
 		b.WriteString("version: 3\nsituations: []\n")
 	} else {
 		b.WriteString("version: 3\nsituations:\n")

@@ -46,7 +46,7 @@ func (r *Rule) HasHours() bool { return len(r.Served) > 0 }
 func (r *Rule) checkHours() error {
 	_, zone, err := parseHours(r.Served)
 	if err == nil && r.HasHours() && zone == "" {
-		return errors.New(`the hours need a time zone, and this host does not name its own; add one, as in --served 'Mon-Fri 08:00-18:00 Europe/Zurich'`)
+		return errors.New(`the hours need a time zone, and this host's time zone is unknown; add one, as in --served 'Mon-Fri 08:00-18:00 Europe/Zurich'`)
 	}
 	return err
 }

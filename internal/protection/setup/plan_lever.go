@@ -6,7 +6,7 @@ import (
 )
 
 // PriceOfPut is the harm that the lever put can do.
-const PriceOfPut = "while PUT is disabled, a local sender that binds on open fails; and the daemon enables PUT again if a channel pauses to retry a message"
+const PriceOfPut = "while PUT is disabled, the puts of a local application that binds on open fail; and the daemon enables PUT again if a channel pauses to retry a message"
 
 // checkPriorityCanSteer fails if the cluster receiver of one instance has a higher priority than all others. The cluster
 // compares that first, so the instance would get all messages even while it is lowered.
@@ -35,7 +35,7 @@ func (p *Plan) putObstacles() (list []string) {
 		in := &p.Instances[i]
 		if in.Bound && p.Rule.Move == nil {
 			cure := Alter(in.Type, in.Queue, AttrDefBind, preparedDefBind)
-			list = append(list, "senders stay bound to a put-disabled instance; if their order does not matter, stop them, then on each instance: "+cure)
+			list = append(list, "applications stay bound to a put-disabled instance; if the order of their messages does not matter, stop them, then run on each instance: "+cure)
 		}
 		list = append(list, in.PutObstacles...)
 	}

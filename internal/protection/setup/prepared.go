@@ -54,16 +54,16 @@ func (p *Prepared) check() error {
 		return nil
 	}
 	if !p.New.isValid() {
-		return errors.New("protect does not set the values for a new instance")
+		return errors.New("the values for a new instance are not ones that protect would set")
 	}
 	for _, qmgr := range slices.Sorted(maps.Keys(p.Instances)) {
 		if !IsName(qmgr) || !p.Instances[qmgr].isValid() {
-			return fmt.Errorf("protect does not set the values for %.60q", qmgr)
+			return fmt.Errorf("the values for %.60q are not ones that protect would set", qmgr)
 		}
 	}
 	for qmgr, priority := range p.Replaced {
 		if priority < 1 || priority >= p.Instances[qmgr].Priority {
-			return fmt.Errorf("protect does not replace the priority %d on %.60q", priority, qmgr)
+			return fmt.Errorf("the priority %d on %.60q is not one that protect would replace", priority, qmgr)
 		}
 	}
 	return nil
