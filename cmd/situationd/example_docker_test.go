@@ -154,7 +154,7 @@ var dockerWaits = []struct{ after, script string }{
 	{" pause reader3\n", "moves\n"},
 	{"unpause reader3\n", "arrives reader3\n"},
 	{"restart qm3\n", "arrives reader3; protected\n"},
-	{"exec d3 situationd doctor\n", "{ docker compose exec d3 situationd drain --yes 2>&1 || true; } | grep 'may not run SUSPEND'\n"},
+	{"exec d3 situationd doctor\n", "{ docker compose exec d3 situationd drain --yes 2>&1 || true; } | grep 'not authorized to run SUSPEND'\n"},
 	{"--undo --yes\n", "arrives reader3\n"},
 	{"./accept.sh\n", "until docker compose exec d3 situationd doctor | grep '^ok: acceptance'; do sleep 1; done\n"},
 }

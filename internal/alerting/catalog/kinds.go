@@ -101,8 +101,8 @@ var (
 	Standby         = problem(Kind{Code: "standby", Level: Shown, Title: "Standby"})
 	Observing       = problem(Kind{Code: "observing", Level: Shown, Title: "Observing only"})
 	AllOnHold       = problem(Kind{Code: "all-on-hold", Level: Shown, Title: "Everything is on hold"})
-	Drained         = problem(Kind{Code: "drained", Level: Shown, Title: "Drained", Next: "To end the drain, run `drain --undo`."})
-	DrainIncomplete = problem(Kind{Code: "drain-incomplete", Level: Shown, Title: "Drain incomplete", Next: "To complete the drain, repeat `drain`. To cancel it, run `drain --undo`."})
+	Drained         = problem(Kind{Code: "drained", Level: Shown, Title: "Drained", Next: "`drain --undo` ends the drain."})
+	DrainIncomplete = problem(Kind{Code: "drain-incomplete", Level: Shown, Title: "Drain incomplete", Next: "Repeat `drain` to complete the drain; `drain --undo` ends it."})
 	PeerDrained     = problem(Kind{Code: "peer-drained", Level: Shown, Title: "Drained peer"})
 )
 

@@ -146,7 +146,7 @@ func TestSurvey_LeavesAQueueToItsFormula(t *testing.T) {
 		wait  time.Duration
 		want  string
 	}{
-		"a hung reader without MSGAGE": {situations.Open, 2 * time.Minute, "has waited 2m. Only a custom rule protects the queue, and R is not open."},
+		"a hung reader without MSGAGE": {situations.Open, 2 * time.Minute, "has waited 2m. Only a custom rule protects the queue, and R has not detected a problem."},
 		"not late yet":                 {situations.Open, time.Second, ""},
 		"the readers work again":       {situations.Recovering, 0, ""},
 	} {

@@ -435,7 +435,7 @@ func TestDrain_SeesLocalSendersWithoutMONQ_AndLowersAfterADeployment(t *testing.
 		api := in.hosts[0].api.Load()
 		_, err := api.Hold("anna", apitype.HoldRequest{Queue: p.site.queue(0)})
 		p.check(err)
-		if err := p.drain(p.ctx, in, time.Minute); err == nil || !strings.Contains(err.Error(), "from the local sender local") {
+		if err := p.drain(p.ctx, in, time.Minute); err == nil || !strings.Contains(err.Error(), "from the local application local") {
 			p.t.Errorf("while a hold forbids the lowering: %v", err)
 		}
 		_, err = api.Release("anna", apitype.ReleaseRequest{Queue: p.site.queue(0)})
@@ -461,7 +461,7 @@ func TestDrain_WaitsForABoundLocalSenderWithoutMONQ(t *testing.T) {
 		defer local.stop()
 		local.start(p.ctx, func(ctx context.Context) { p.sendLocally(ctx, in, mqi.MQOO_BIND_ON_OPEN) })
 		p.wait(sampleInterval)
-		if err := p.drain(p.ctx, in, time.Minute); err == nil || !strings.Contains(err.Error(), "from the local sender local") {
+		if err := p.drain(p.ctx, in, time.Minute); err == nil || !strings.Contains(err.Error(), "from the local application local") {
 			p.t.Errorf("beside a bound sender: %v", err)
 		}
 

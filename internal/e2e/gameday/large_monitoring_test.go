@@ -295,7 +295,7 @@ func TestLarge_TooSlowPagesOnce(t *testing.T) {
 	for name, queues := range map[string]int{"late": 220, "timeout": 400} {
 		t.Run(name, func(t *testing.T) {
 			onLargeSite(t, largeqm.Shape{Queues: queues, ReplyTime: 2 * slowReply}, monitoring{alerts: true, scrape: true, rules: rules}, func(m monitored) {
-				m.wantTooSlow("QUEUE(APP.*) costs most; Wide needs it")
+				m.wantTooSlow("QUEUE(APP.*) takes the most time; Wide needs it")
 			})
 		})
 	}
@@ -355,7 +355,7 @@ func TestLarge_OnlyCommands_AlertsOutlastARestart(t *testing.T) {
 func TestLarge_OnlyCommands_TooSlowPagesOnce(t *testing.T) {
 	slowtest.Mark(t)
 	onLargeSite(t, largeqm.Shape{Queues: 400, ReplyTime: 2 * slowReply}, monitoring{alerts: true, scrape: true, onlyCommands: true}, func(m monitored) {
-		m.wantTooSlow("QUEUE(*) costs most")
+		m.wantTooSlow("QUEUE(*) takes the most time")
 	})
 }
 

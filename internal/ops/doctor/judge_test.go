@@ -81,7 +81,7 @@ func TestJudge_Findings(t *testing.T) {
 		{name: "priority", rule: lowerByPriority},
 		{name: "moving", rule: moveAway},
 		{name: "no authority", rule: lowerByPut, facts: func(f *Facts) { f.Rights[queue] = []string{"DSP", "PUT", "CLR"} },
-			want: "missing: authority: sitd lacks CHG on QUEUE Q, to lower it: SET AUTHREC PROFILE('Q') OBJTYPE(QUEUE) GROUP('sitd') AUTHADD(CHG,CLR,DSP,PUT)"},
+			want: "missing: authority: sitd lacks CHG on QUEUE Q, needed to lower it: SET AUTHREC PROFILE('Q') OBJTYPE(QUEUE) GROUP('sitd') AUTHADD(CHG,CLR,DSP,PUT)"},
 		{name: "no answer about authorities", rule: hangs[5:], facts: func(f *Facts) { f.Config.HTTP = &config.HTTP{} },
 			row: func(r *sample.Row, _ *sample.Attributes) { r.Clusters = nil }, want: "unknown: authority: the authorities of sitd on 4 objects were not checked"},
 		{name: "security policies", rule: moveAway, facts: func(f *Facts) {
@@ -97,7 +97,7 @@ func TestJudge_Findings(t *testing.T) {
 		{name: "LDAP only for passwords", rule: moveAway, facts: func(f *Facts) {
 			f.InMQM, f.Status["LDAPCONN"], f.Rights[self] = true, "CONNECTED", []string{"ALL"}
 		}},
-		{name: "another user", rule: moveAway, facts: func(f *Facts) { f.Rights[self] = []string{"NONE"} }, want: "unknown: authority: sitd may not connect"},
+		{name: "another user", rule: moveAway, facts: func(f *Facts) { f.Rights[self] = []string{"NONE"} }, want: "unknown: authority: sitd has no authority to connect"},
 		{name: "a new queue", rule: lowerByPut, row: func(r *sample.Row, _ *sample.Attributes) { r.InstancesKnown = false }, want: "unknown: other instances: Q: "},
 		{name: "no witness", rule: lowerByPut, row: func(r *sample.Row, _ *sample.Attributes) {
 			r.Instances[1].ReadersKnown, r.Instances[1].Peer = false, sample.PeerReport{}
@@ -117,7 +117,7 @@ func TestJudge_Findings(t *testing.T) {
 				f.Elsewhere, f.RulesElsewhere = map[string]bool{"FAR": true}, map[string]bool{"Hangs": true}
 			}, want: "note: queues: other members have FAR, and QM2 shows no instance"},
 		{name: "a queue while a member is silent", rule: lowerByPut + strings.Replace(hangs, "Q}", "FAR}", 1), facts: func(f *Facts) { f.LacksAnswers = true },
-			want: "unknown: queues: QM2 shows no instance, and a member that does not answer may have one: FAR"},
+			want: "unknown: queues: QM2 shows no instance, and a member that does not answer may have an instance: FAR"},
 		{name: "a pattern while a member is silent", rule: lowerByPut + strings.Replace(hangs, "Q}", "'FAR.*'}", 1),
 			facts: func(f *Facts) { f.LacksAnswers = true; f.Sample.Complete = true }, want: "unknown: queues: Hangs finds no"},
 		{name: "MONQ of another queue", rule: lowerByPut + strings.Replace(hangs, "Q}", "TIMED}", 1), row: unmonitored, want: unnoticed,

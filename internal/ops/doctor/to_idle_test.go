@@ -26,7 +26,7 @@ func TestToIdle_NamesTheObstacle(t *testing.T) {
 		"for exclusive input":                             func(f *Facts) { f.Exclusive = map[string]bool{"Q": true} },
 		"because no acting daemon of QM3 answers":         func(f *Facts) { f.IdlePeers = nil },
 		"the daemon of QM3 does not report on this queue": func(f *Facts) { clear(f.IdlePeers["QM3"]) },
-		"on QM3, no acting rule has to_idle: give the":    func(f *Facts) { f.IdlePeers["QM3"]["Q"] = sampler.IdleReport{Obstacle: sampler.IdleLacksKey} },
+		"on QM3, no acting rule has to_idle: add to_idle": func(f *Facts) { f.IdlePeers["QM3"]["Q"] = sampler.IdleReport{Obstacle: sampler.IdleLacksKey} },
 	} {
 		f := facts(t, lowerByPriority, nil)
 		f.Rules, _ = rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(rule)})

@@ -182,14 +182,14 @@ func TestDecide(t *testing.T) {
 		{"no full repository has them", func(s *scene) { s.transmit(); s.silence("QM1", silentDaemon); s.Members[0].State = "RETRYING" }, "wait:repository unchecked:QM1", ""},
 		{"replies for an absent member", func(s *scene) { s.transmit(replies) }, "remains:XMITQ", "REPLY.9 wait for the channel TO.QM9, which is RETRYING"},
 		{"excepted replies", func(s *scene) { s.transmit(replies); s.request.Except = []string{"REPLY.*"} }, "safe", ""},
-		{"unknown messages", func(s *scene) { s.transmit(xmitq.Backlog{Gap: xmitq.CannotBrowse}) }, "remains:XMITQ", "cannot read"},
+		{"unknown messages", func(s *scene) { s.transmit(xmitq.Backlog{Gap: xmitq.CannotBrowse}) }, "remains:XMITQ", "cannot tell"},
 		{"a batch in doubt", func(s *scene) { s.transmit().Batches = []xmitq.Batch{{Sender: retired}} }, "safe note:in_doubt", ""},
 		{"in doubt with a member that runs", func(s *scene) {
 			s.transmit().Batches = []xmitq.Batch{{Sender: xmitq.Sender{Member: "QM3", State: "STOPPED"}}}
 		}, "remains:XMITQ", "in doubt"},
 		{"a batch under way", func(s *scene) { s.transmit().Batches = []xmitq.Batch{{Sender: xmitq.Sender{State: "RUNNING"}}} }, "remains:XMITQ", ""},
 
-		{"messages arrive", func(s *scene) { s.pay().Arrival = justNow }, "wait:arriving", "on QM4, which may be bound to this instance, or from the local sender batch"},
+		{"messages arrive", func(s *scene) { s.pay().Arrival = justNow }, "wait:arriving", "on QM4, which may be bound to this instance, or from the local application batch"},
 		{"the last came ten seconds ago", func(s *scene) { s.pay().Arrival.At = start.Add(50 * time.Second) }, "safe", ""},
 		{"they arrive on another queue", func(s *scene) { s.addReply(0, 0).Arrival = justNow }, "safe note:idle note:arriving", ""},
 		{"messages wait at a sender", func(s *scene) { s.peer("QM4").View.Waiting = []string{"PAY"} }, "wait:at_sender", "on QM4"},

@@ -181,13 +181,13 @@ a_replaced_pod_restores_the_queue() {
 change_authority() { mqsc QM2 "SET AUTHREC OBJTYPE(QMGR) PRINCIPAL('sitd') $1(CHG)"; }
 
 an_administrator_suspends_if_the_daemon_may_not() {
-	prints 'may not run SUSPEND' typed 'drain --yes'
+	prints 'not authorized to run SUSPEND' typed 'drain --yes'
 	change_authority AUTHADD
 	stop_pod situationd-qm2
 	kubectl set env deploy/situationd-qm2 MQSTANDIN_REFUSE=SUSPEND # as if it needed the group mqm
 	start_pod situationd-qm2
 	eventually is_protected situationd-qm2
-	prints 'may not run SUSPEND' typed 'drain --yes'
+	prints 'not authorized to run SUSPEND' typed 'drain --yes'
 	change_authority AUTHRMV
 	mqsc QM2 'SUSPEND QMGR CLUSTER(C1)'
 	typed 'drain --yes' --timeout 2m
