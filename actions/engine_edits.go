@@ -160,7 +160,7 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 	isRunning := flight != nil && flight.Index == n.From && !flight.Moving
 	switch {
 	case isRunning && n.Fate == revise.Changed:
-		p.add(k, false, "%s has begun in its old form; only a retry uses the new one", action)
+		p.add(k, false, "%s has started with its old settings; only a retry uses the new settings", action)
 	case isRunning:
 		p.add(k, false, "%s has begun, and is not tried again", en.intent.Actions[n.From].String())
 	case n.Fate == revise.Dropped, n.Fate == revise.Changed && n.Action.Never:
@@ -223,7 +223,7 @@ func (p *editPreview) addUnrestored(tg *target) {
 			}
 			losesUndo := slices.ContainsFunc(old.OnClear, undoes) && !slices.ContainsFunc(s.OnClear, undoes)
 			if losesUndo && slices.ContainsFunc(s.Actions, sets) {
-				p.add(tg.keyOf(name), false, "%s(%s) stays when the rule clears, because on_clear no longer undoes it; situationd revert restores it", v.Attr, v.After)
+				p.add(tg.keyOf(name), false, "%s(%s) stays when the rule clears, because on_clear no longer undoes it; restore the original value with situationd revert", v.Attr, v.After)
 			}
 		}
 	}

@@ -47,7 +47,7 @@ var editStories = map[string]string{
 		actions: [{webhook: "http://h/bad", retry: 2s, attempts: 2}, {exec: [/a]}] => # has already run`,
 	"a running program does not restart": `
 		actions: [{exec: [/slow], retry: 1s}, {webhook: "http://h/old"}] => /slow
-		actions: [{exec: [/other], retry: 1s}, {webhook: "http://h/new"}] => http://h/new # has begun in its old form`,
+		actions: [{exec: [/other], retry: 1s}, {webhook: "http://h/new"}] => http://h/new # has started with its old settings`,
 	"on_clear follows edits": `
 		on_clear: [{exec: [/bad], retry: 3s}] =>
 		reader => /bad /bad

@@ -184,7 +184,7 @@ func (e *reconciler) adoptRecord(out decide.Out) rule.Key {
 		e.own.claimExisting(&out, cmp.Or(cause.Claim, out.Situation))
 	}
 	e.outbox.targetOf(t) // so that samples show changes by others
-	e.log.Info("adopted the record of a lowering; its rule or `situationd revert` restores the value",
+	e.log.Info("took over a lowering that is recorded in the queue manager; its rule or `situationd revert` restores the value",
 		itemKind(t.Queue), t.Queue, "attribute", out.Attr, "value", out.After, "before", out.Before, "situation", out.Situation)
 	return rule.Key{Situation: out.Situation, QMgr: t.QMgr, Queue: t.Queue}
 }
@@ -224,8 +224,8 @@ func (e *reconciler) collectProblems(now time.Time, damaged []DamagedRecord) {
 	}
 	for out := range e.own.lowerings.All {
 		if tg := e.outbox.targets[out.Target]; out.Record == decide.RecordMissing && out.Attr != decide.AttrUseQ && tg != nil && tg.sampledValues[out.Attr] == out.After {
-			add(out.Target, "%s has %s(%s) as this daemon once set it, but its namelist in the queue manager is gone, so a person may want it; "+
-				"%[5]s restores %[2]s(%[4]s)", out.Target.Queue, out.Attr, out.After, out.Before, cmdline.For(out.Target.QMgr, "revert", out.Target.Queue))
+			add(out.Target, "%s has %s(%s) as this daemon once set it, but its namelist in the queue manager is gone, so somebody may have kept the value on purpose; "+
+				"if not, restore %[2]s(%[4]s) with %[5]s", out.Target.Queue, out.Attr, out.After, out.Before, cmdline.For(out.Target.QMgr, "revert", out.Target.Queue))
 		}
 	}
 	slices.SortFunc(list, func(a, b RecordProblem) int { return strings.Compare(a.Text, b.Text) })

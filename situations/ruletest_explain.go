@@ -151,13 +151,13 @@ func (e testExplainer) explainState(it *item, x *Explained) []string {
 		}
 	}
 	if x.Disarmed {
-		out = append(out, "until has ended it; it opens again after its formula was false")
+		out = append(out, "the key until has cleared it; it can open again only after its formula has been false")
 	}
 	if x.Maintained || it.muted {
 		out = append(out, "a maintenance window is open")
 	}
 	if x.Verdict == formula.Hold && s.IsAvailability() && !s.readersExpected {
-		out = append(out, "no reader is expected at this time, which is outside the hours of served")
+		out = append(out, "no reader is expected at this time, which is outside the hours of the key served")
 	} else if x.Verdict == formula.Hold && !s.readersExpected {
 		out = append(out, e.describeHours("served", &s.Served))
 	}
@@ -170,7 +170,7 @@ func (e testExplainer) explainState(it *item, x *Explained) []string {
 // describeHours explains that the test's time is outside the hours of a key.
 func (e testExplainer) describeHours(key string, hours *rule.Calendar) string {
 	now := hours.In(e.now).Format("Mon 2006-01-02 15:04 MST")
-	return fmt.Sprintf("it is %s, outside the hours of %s (%s); the test's key start sets the time", now, key, hours)
+	return fmt.Sprintf("it is %s, outside the hours of the key %s (%s); the test's key start sets the time", now, key, hours)
 }
 
 // describeWait returns the progress toward the value of the key for or clear_for.

@@ -12,7 +12,7 @@ const (
 	placeExpect   = "an expectation"
 )
 
-var testKind = &yamlfile.Kind{Begin: "a rule-test file begins with: rule_files: [rules.yaml]", Keys: testKeys}
+var testKind = &yamlfile.Kind{Begin: "begin the rule-test file with: rule_files: [rules.yaml]", Keys: testKeys}
 
 var testKeys = []yamlfile.Key{
 	rulefile.NewKey(placeTestFile, "rule_files", "list", "", "The rule files to test, with paths relative to this file."),

@@ -97,7 +97,7 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 // describeProgress describes the progress toward the next phase.
 func (s *liveSituation) describeProgress(it *item) string {
 	if it.warmsUp() {
-		return "the rule warms up; it has a result once it has enough earlier samples"
+		return "the rule has no result yet, because it needs more earlier samples"
 	}
 	st := it.state
 	if st == nil {
@@ -113,7 +113,7 @@ func (s *liveSituation) describeProgress(it *item) string {
 		}
 	case Open:
 		if it.serviceStatus().CatchingUp {
-			return "the instance is catching up; it is restored when its readers keep up, or when those of no other instance do"
+			return "the instance is catching up; it is restored when its readers keep up, or when no other instance keeps up either"
 		}
 		if it.verdict == formula.Hold && it.history != nil && it.history.blank != nil {
 			return "MQ has shown no such time since the queue manager started, and the daemon's own estimate does not clear the situation"
@@ -136,9 +136,9 @@ func (s *liveSituation) describeProgress(it *item) string {
 func (s *liveSituation) describeClosed(it *item) string {
 	switch {
 	case s.outsideHours:
-		return "it stays closed outside the hours of during"
+		return "it stays closed outside the hours of the key during"
 	case !s.readersExpected && !it.verdictSince.IsZero():
-		return "it stays closed outside the hours of served"
+		return "it stays closed outside the hours of the key served"
 	case s.Schedule.Cron != "" && it.verdict == formula.True:
 		return "it opens only at the times of its cron line"
 	}

@@ -74,8 +74,8 @@ func TestFormula_Meanings(t *testing.T) {
 func TestRuleTests_Failure_NamesTheHours(t *testing.T) {
 	t.Parallel()
 	for key, want := range map[string]string{
-		`served: "Mon-Fri 06:00-20:00"`: "it is Sat 2000-01-01 00:00 UTC, outside the hours of served",
-		`during: "02:00-03:00"`:         "outside the hours of during (02:00-03:00)",
+		`served: "Mon-Fri 06:00-20:00"`: "it is Sat 2000-01-01 00:00 UTC, outside the hours of the key served",
+		`during: "02:00-03:00"`:         "outside the hours of the key during (02:00-03:00)",
 		`sample: "0 6 * * *"`:           "it samples at 0 6 * * *, next at 6h",
 	} {
 		if got := playRule(t, "watch: {queue: Q}, formula: CURDEPTH > 0, "+key, "M/Q: {CURDEPTH: 1 1}", "x"); !strings.Contains(got, want) {

@@ -109,10 +109,10 @@ func checkFile(file string) error {
 	}
 	const worldWritable = 0o002
 	if info.Mode().Perm()&worldWritable != 0 {
-		return fmt.Errorf("%w: everybody may write the file; chmod o-w %s", ErrNotAllowed, cmdline.Shell(file))
+		return fmt.Errorf("%w: the file is world-writable; run chmod o-w %s", ErrNotAllowed, cmdline.Shell(file))
 	}
 	if folder.Mode().Perm()&worldWritable != 0 {
-		return fmt.Errorf("%w: everybody may write its folder; move the program, or chmod o-w %s", ErrNotAllowed, cmdline.Shell(filepath.Dir(file)))
+		return fmt.Errorf("%w: its folder is world-writable; move the program, or run chmod o-w %s", ErrNotAllowed, cmdline.Shell(filepath.Dir(file)))
 	}
 	if _, err := exec.LookPath(file); err != nil {
 		return fmt.Errorf("%w; chmod +x %s", ErrNotExecutable, cmdline.Shell(file))
@@ -131,7 +131,7 @@ func (x *Runner) lookUp(program string) (string, error) {
 		return filepath.Clean(program), nil
 	}
 	if strings.ContainsRune(program, filepath.Separator) {
-		return "", fmt.Errorf("exec %s: %w: write the whole path", program, ErrNotAllowed)
+		return "", fmt.Errorf("exec %s: %w: write the absolute path", program, ErrNotAllowed)
 	}
 	for dir := range strings.SplitSeq(x.path(), ":") {
 		name := filepath.Join(dir, program)

@@ -38,7 +38,7 @@ type DB struct {
 var ErrInUse = errors.New("another daemon uses it")
 
 // ErrDamaged is wrapped when the file is not a valid state file.
-var ErrDamaged = errors.New("damaged; move it away to start without a state")
+var ErrDamaged = errors.New("damaged; move the file away to start with an empty state")
 
 const (
 	dbVersion     = 1
@@ -107,7 +107,7 @@ func (db *DB) prepare(tx *bolt.Tx) error {
 	} else if len(v) != 4 {
 		return ErrDamaged
 	} else if n := binary.BigEndian.Uint32(v); n != dbVersion {
-		return fmt.Errorf("has format %d, this program knows %d; use the version that wrote it", n, dbVersion)
+		return fmt.Errorf("has format %d, but this release reads format %d; use the release that wrote the file", n, dbVersion)
 	}
 	for _, name := range [][]byte{bucketItems, bucketOutbox, bucketProgress, bucketClaims, bucketSimulated, bucketRaised, bucketLedger, bucketAlerts, bucketLowerings} {
 		if _, err := tx.CreateBucketIfNotExists(name); err != nil {

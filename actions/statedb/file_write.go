@@ -14,7 +14,7 @@ import (
 )
 
 // errReplaced means that the state file was replaced while it was open.
-var errReplaced = errors.New("another file is in its place; restart the daemon, and replace the state file only while the daemon is down")
+var errReplaced = errors.New("the state file was replaced while the daemon ran; restart the daemon, and replace the state file only while the daemon is down")
 
 // Path returns the path of the file.
 func (db *DB) Path() string { return db.path }

@@ -63,7 +63,7 @@ func TestPrintRun(t *testing.T) {
        40  moved to QM4
        20  moved to QM3
         1  stay: addressed to QM2 by the sending application
-        2  stay: bound to this instance when their queue was opened; --even-if-bound moves them
+        2  stay: bound to this instance when their queue was opened; move them with --even-if-bound
         3  stay: of groups that are incomplete or cannot move whole
         4  stay: backed out BOTHRESH times or more
         5  stay: moved recently and came back

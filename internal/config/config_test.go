@@ -147,7 +147,7 @@ func TestParse_Mistakes_AreReportedWithPositionAndFix(t *testing.T) {
 	const good = "queue_manager: {name: QM2}\nrules: [rules.yaml]\n"
 	for _, c := range []struct{ text, want string }{
 		{"", "1:1: error: the file is empty [missing]"},
-		{"[]\n", "1:1: error: the configuration file is a map of keys and values; this is a list [type]"},
+		{"[]\n", "1:1: error: the configuration file must be a map of keys and values; this is a list [type]"},
 		{"rules: [rules.yaml]\n", "1:1: error: the file names no queue_manager [missing]"},
 		{"queue_manager: {name: QM2}\n", "1:1: error: the file names no rules [missing]"},
 		{"queue_manager: {nam: QM2}\nrules: [rules.yaml]\n", "1:17: error: queue_manager has no key nam; did you mean name? [unknown-key]"},
@@ -171,7 +171,7 @@ func TestParse_Mistakes_AreReportedWithPositionAndFix(t *testing.T) {
 		{good + "peers: [{url: \"http://h\"}, {url: \"http://h/\"}]\n", "3:28: error: http://h is listed twice [twice]"},
 		{good + "limits: {budget: many}\n", "3:18: error: budget is a whole number from 1 to 100000, not many [range]"},
 		{good + "alert_labels: [team]\n", "3:15: error: alert_labels is a map; this is a list [type]"},
-		{good + "alert_labels: {cost-center: 7}\n", "3:16: error: \"cost-center\" is not a label's name [label]"},
+		{good + "alert_labels: {cost-center: 7}\n", "3:16: error: \"cost-center\" is not a valid label name [label]"},
 		{good + "alert_labels: {severity: page}\n", "3:16: error: the label severity is reserved for situationd and Prometheus [label]"},
 		{good + "alert_labels: {team: \"\"}\n", "3:22: error: the label team has no value [label]"},
 		{good + "alert_labels: {team: a, team: b}\n", "3:25: error: the label team is listed twice [twice]"},
@@ -184,7 +184,7 @@ func TestParse_Mistakes_AreReportedWithPositionAndFix(t *testing.T) {
 		{"queue_manager: {name: QM2}\nrules: [none.yaml]\n", "2:9: error: there is no file " + filepath.Join(dir, "none.yaml") + " [file]"},
 		{good + "samples: {size: 5}\n", "3:17: error: size is off, or a whole number of MB or GB from 1MB to 9999GB, not 5 [range]"},
 		{"a: [\n", "1:4: error: this [ is never closed [yaml]"},
-		{good + "---\na: b\n", "3:1: error: a file holds one document; --- begins another [yaml]"},
+		{good + "---\na: b\n", "3:1: error: a file may contain only one YAML document, but --- begins a second [yaml]"},
 	} {
 		file := filepath.Join(dir, "d.yaml")
 		cfg, problems := Parse(file, []byte(c.text))

@@ -91,7 +91,7 @@ func (a *Assessment) describeReason() string {
 		return "the queue is triggered, so it needs no reader"
 	case SlowReader:
 		if a.Latest.hasReturningBacklog() {
-			return "the reader keeps returning messages: the oldest has waited " + age
+			return "the reader keeps backing out or releasing the same messages: the oldest has waited " + age
 		}
 		return "the reader does not keep up: the oldest message has waited " + age
 	case SeldomPoll:

@@ -33,7 +33,7 @@ func otherGroupWith(t *sample.Table, name string) (sample.Group, bool) {
 func UnknownNameError(t *sample.Table, upperName, name string) (message, help string) {
 	message = name + " is not an attribute of " + sample.Noun(t.Group)
 	if g, ok := otherGroupWith(t, upperName); ok && upperName == name {
-		message += "; it is one of " + sample.Noun(g)
+		message += "; it belongs to " + sample.Noun(g)
 	} else if n := yamlfile.Nearest(upperName, t.Names()); n != "" {
 		message += "; did you mean " + n + "?"
 	}

@@ -28,7 +28,7 @@ const (
 	maxNesting    = 32   // of lists and tables; the output of toJSON grows with its square
 )
 
-var errTooCostly = fmt.Errorf("the loops, lists or texts are too large; a formula has %d steps for each object", maxSteps)
+var errTooCostly = fmt.Errorf("the loops, lists or texts are too large; a formula may take at most %d steps for each object", maxSteps)
 
 // spend ends the evaluation if it needs too many steps. The machine turns the panic into an error.
 func (e *Evaluation) spend(steps int) {

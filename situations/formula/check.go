@@ -100,7 +100,7 @@ func (c *checker) checkNode(n ast.Node) *term {
 	case *ast.PredicateNode:
 		return c.check(n.Node)
 	}
-	return c.fail(n, "syntax", "", "a formula is one condition; remove the ;") // expr would ignore all but the last
+	return c.fail(n, "syntax", "", "a formula must be a single condition; remove the semicolon") // expr would ignore all but the last
 }
 
 // checkMember checks a.b or a[b]. Tivoli's names in this form get a correction.

@@ -56,7 +56,7 @@ func (c *checker) reportCalledValue(n *ast.CallNode) *term {
 	if isHostDisk {
 		return c.reportDiskWithPath(n)
 	}
-	return c.fail(n, "unknown-function", "compare it with ==, != or >", "%s is a value, and has no ( )", name)
+	return c.fail(n, "unknown-function", "compare it with ==, != or >", "%s is a value, not a function; remove the ( )", name)
 }
 
 // isHostField reports whether a node is HOST.CPU, HOST.MEMORY or HOST.DISK.
@@ -70,7 +70,7 @@ func isHostField(n ast.Node) bool {
 }
 
 func (c *checker) reportDiskWithPath(n ast.Node) *term {
-	return c.fail(n, "unknown-function", "for MQ's disks, watch qmgr and test QMFSUSE; for any other, write a probe with a command",
+	return c.fail(n, "unknown-function", "for MQ's disks, watch qmgr and test QMFSUSE; for any other disk, write a probe with a command",
 		"HOST.DISK takes no path; it is the disk of situationd's own folder")
 }
 
@@ -78,7 +78,7 @@ func (c *checker) reportDiskWithPath(n ast.Node) *term {
 func (c *checker) checkBuiltin(n *ast.BuiltinNode) *term {
 	switch {
 	case n.Name == "now":
-		return c.fail(n, "unknown-function", "limit the hours of a rule with during", "a formula has no clock")
+		return c.fail(n, "unknown-function", "limit the hours of a rule with the key during", "a formula cannot read the date or time")
 	case isMisspeltHistoryCall(n):
 		return c.reportUnknownFunction(n, n.Name)
 	case !builtin.Builtins[builtin.Index[n.Name]].Predicate:
@@ -121,24 +121,24 @@ func (c *checker) checkKnown(n *ast.CallNode) *term {
 				return t
 			}
 			if t.attr == nil {
-				return c.fail(n, "type", "for example: known(MSGAGE)", "known needs the name of one attribute; %s is calculated", id.Value)
+				return c.fail(n, "type", "for example: known(MSGAGE)", "known( ) needs the name of one attribute; %s is calculated", id.Value)
 			}
 			return &term{form: formKnown, kind: kindBool, attrs: t.attr.Bit}
 		}
 	}
-	return c.fail(n, "type", "for example: known(MSGAGE)", "known needs the name of one attribute")
+	return c.fail(n, "type", "for example: known(MSGAGE)", "known( ) needs the name of one attribute")
 }
 
 func (c *checker) checkPercent(n *ast.CallNode) *term {
 	if len(n.Arguments) != 2 {
-		return c.fail(n, "type", "for example: percent(CURDEPTH, MAXDEPTH) > 80", "percent needs two numbers, the part and the whole")
+		return c.fail(n, "type", "for example: percent(CURDEPTH, MAXDEPTH) > 80", "percent( ) needs two numbers, the part and the whole")
 	}
 	part, whole := c.check(n.Arguments[0]), c.check(n.Arguments[1])
 	if part.kind == kindInvalid || whole.kind == kindInvalid {
 		return &term{}
 	}
 	if !part.kind.mayBeNumeric() || !whole.kind.mayBeNumeric() {
-		return c.fail(n, "type", "for example: percent(CURDEPTH, MAXDEPTH) > 80", "percent needs two numbers, the part and the whole")
+		return c.fail(n, "type", "for example: percent(CURDEPTH, MAXDEPTH) > 80", "percent( ) needs two numbers, the part and the whole")
 	}
 	return newTerm(formPercent, kindFloat, "", part, whole)
 }
@@ -164,13 +164,13 @@ func (c *checker) checkHistoryCall(n *ast.CallNode, name string) *term {
 	windowed := len(n.Arguments) == 2
 	switch {
 	case historyFunctions[name] && !windowed:
-		return c.fail(n, "type", example, "%s needs an attribute and a time, in quotes", name)
+		return c.fail(n, "type", example, "%s needs an attribute, and a period in quotes", name)
 	case len(n.Arguments) != 1 && !windowed:
-		return c.fail(n, "type", example, "%s needs one attribute, and may have a time, in quotes", name)
+		return c.fail(n, "type", example, "%s needs one attribute, and may also take a period in quotes", name)
 	}
 	id, ok := n.Arguments[0].(*ast.IdentifierNode)
 	if !ok || c.variables[id.Value] != nil {
-		return c.fail(n.Arguments[0], "type", example, "%s looks at one attribute, not at a calculation", name)
+		return c.fail(n.Arguments[0], "type", example, "%s takes one attribute, not a calculation", name)
 	}
 	t := c.check(id)
 	if t.kind == kindInvalid {
@@ -186,14 +186,14 @@ func (c *checker) checkHistoryCall(n *ast.CallNode, name string) *term {
 	if windowed {
 		text, ok := n.Arguments[1].(*ast.StringNode)
 		if !ok {
-			return c.fail(n.Arguments[1], "type", example, "the time of %s must be in quotes", name)
+			return c.fail(n.Arguments[1], "type", example, "the period of %s must be in quotes", name)
 		}
 		d, mistake := yamlfile.ParseDuration(text.Value)
 		switch {
 		case mistake != nil:
 			return c.fail(n.Arguments[1], "type", example, "%s", mistake.Message)
 		case d <= 0 || d > maxWindow:
-			return c.fail(n.Arguments[1], "type", example, "the time of %s must be above 0 and at most %d days", name, int(maxWindow.Hours())/24)
+			return c.fail(n.Arguments[1], "type", example, "the period of %s must be above 0 and at most %d days", name, int(maxWindow.Hours())/24)
 		}
 		r.window = d
 	}
@@ -223,7 +223,7 @@ func (c *checker) checkHost(n ast.Node) (*term, bool) {
 		return &term{}, false
 	}
 	if id.Value != "HOST" || !slices.Contains(hostNames, property.Value) {
-		c.fail(n, "unknown-attribute", "", "the host has HOST.%s", strings.Join(hostNames, ", HOST."))
+		c.fail(n, "unknown-attribute", "", "unknown host attribute; use one of HOST.%s", strings.Join(hostNames, ", HOST."))
 		if upper := strings.ToUpper(property.Value); slices.Contains(hostNames, upper) {
 			return c.suggest(n, "HOST."+upper), true
 		}

@@ -23,7 +23,7 @@ func (c *checker) checkUnary(n *ast.UnaryNode) *term {
 	case "not", "!":
 		t = asCondition(t)
 		if t.kind != kindBool {
-			c.fail(n, "type", "", "%s negates a condition; %s is %s", n.Operator, c.source(n.Node), t.kind)
+			c.fail(n, "type", "", "%q needs a condition, but %s is %s", n.Operator, c.source(n.Node), t.kind)
 			if t.kind.isNumeric() {
 				from, to := c.span(n)
 				return c.suggestCondition(n, strings.TrimSpace(string(c.runes[from+len(n.Operator):to]))+" == 0")
@@ -93,7 +93,7 @@ func (c *checker) checkAndOr(n *ast.BinaryNode) *term {
 	left, right := asCondition(c.check(n.Left)), asCondition(c.check(n.Right))
 	for i, side := range []*term{left, right} {
 		if side.kind != kindInvalid && side.kind != kindBool {
-			c.fail(side.node, "type", "", "%s joins conditions; %s is %s", n.Operator, c.source(side.node), side.kind)
+			c.fail(side.node, "type", "", "%q needs a condition on each side, but %s is %s", n.Operator, c.source(side.node), side.kind)
 			if c.mayShareComparison(side, []ast.Node{n.Right, n.Left}[i]) {
 				return &term{}
 			}
@@ -196,12 +196,12 @@ func (c *checker) checkTextTest(n *ast.BinaryNode, left, right *term) *term {
 	leftMayBeText := left.kind == kindText || left.kind == kindOther
 	rightMayBeText := right.kind == kindText || right.kind == kindOther
 	if !leftMayBeText || !rightMayBeText {
-		return c.failAt(n.Location().From, n.Location().To, "type", "", "%s compares texts; here it is used between %s and %s", n.Operator, left.kind, right.kind)
+		return c.failAt(n.Location().From, n.Location().To, "type", "", "%q compares only texts, not %s and %s", n.Operator, left.kind, right.kind)
 	}
 	t := newTerm(formTextTest, kindBool, n.Operator, left, right)
 	t.pattern = c.patterns.byNode[n.Right]
 	if n.Operator == "matches" && t.pattern == nil {
-		return c.fail(n.Right, "type", "", "the pattern after matches must be a text in quotes")
+		return c.fail(n.Right, "type", "", `the pattern after "matches" must be a text in quotes`)
 	}
 	return t
 }
@@ -224,7 +224,7 @@ func (c *checker) checkArithmetic(n *ast.BinaryNode, left, right *term) *term {
 		result = kindFloat
 	case "%":
 		if result == kindFloat {
-			return c.fail(n, "type", "", "%% needs whole numbers")
+			return c.fail(n, "type", "", "the operator %% needs whole numbers")
 		}
 	}
 	return newTerm(formArithmetic, result, n.Operator, left, right)
@@ -242,7 +242,7 @@ func (c *checker) checkIn(n *ast.BinaryNode) *term {
 		return &term{}
 	}
 	if len(list.Nodes) == 0 {
-		return c.fail(n.Right, "syntax", "", "the list after in is empty")
+		return c.fail(n.Right, "syntax", "", `the list after "in" is empty`)
 	}
 	args := []*term{left}
 	for _, item := range list.Nodes {
@@ -254,7 +254,7 @@ func (c *checker) checkIn(n *ast.BinaryNode) *term {
 			return &term{}
 		}
 		if (t.kind == kindText) != (left.kind == kindText) {
-			return c.fail(item, "type", "", "the list after in needs constants of the same type as %s", c.source(n.Left))
+			return c.fail(item, "type", "", `the list after "in" needs constants of the same type as %s`, c.source(n.Left))
 		}
 		if !c.checkKeywords(left, t) {
 			return &term{}
@@ -262,7 +262,7 @@ func (c *checker) checkIn(n *ast.BinaryNode) *term {
 		args = append(args, t)
 	}
 	if left.kind == kindBool {
-		return c.fail(n.Left, "type", "", "the operator in needs a number or a text on its left; %s is %s", c.source(n.Left), left.kind)
+		return c.fail(n.Left, "type", "", `the operator "in" needs a number or a text on its left; %s is %s`, c.source(n.Left), left.kind)
 	}
 	return newTerm(formInLiterals, kindBool, n.Operator, args...)
 }
@@ -276,7 +276,7 @@ func (c *checker) checkMembership(n *ast.BinaryNode) *term {
 		return newTerm(formInRange, kindBool, n.Operator, c.check(n.Left), c.check(r.Left), c.check(r.Right))
 	}
 	if kindOf(n.Right.Type()) != kindOther {
-		return c.fail(n.Right, "syntax", `for example: PUT in ["ENABLED", "DISABLED"]`, "in must be followed by a list in [ ]")
+		return c.fail(n.Right, "syntax", `for example: PUT in ["ENABLED", "DISABLED"]`, `"in" must be followed by a list in [ ]`)
 	}
 	left, right := c.check(n.Left), c.check(n.Right)
 	if !c.checkKeywords(left, anyMember(right)) {

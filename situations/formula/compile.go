@@ -88,10 +88,10 @@ func termsOf(f *Formula) *term {
 func checkText(t *sample.Table, source string) []Mistake {
 	if strings.TrimSpace(source) == "" {
 		end := utf8.RuneCountInString(source)
-		return []Mistake{{To: end, Code: "missing", Message: "a formula is empty", Help: []string{"for example: " + sample.ExampleFormula(t.Group)}}}
+		return []Mistake{{To: end, Code: "missing", Message: "the formula is empty", Help: []string{"for example: " + sample.ExampleFormula(t.Group)}}}
 	}
 	if len(source) > MaxLength {
-		return []Mistake{{To: 1, Code: "too-long", Message: fmt.Sprintf("a formula has at most %d bytes; this has %d", MaxLength, len(source))}}
+		return []Mistake{{To: 1, Code: "too-long", Message: fmt.Sprintf("a formula may have at most %d bytes; this has %d", MaxLength, len(source))}}
 	}
 	return findForeignSyntax(t, source)
 }

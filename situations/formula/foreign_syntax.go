@@ -176,7 +176,7 @@ func (t *tokens) checkWord(i int) (foreignSyntax, int, bool) {
 	switch strings.ToUpper(word) {
 	case "IS":
 		if strings.EqualFold(t.text(next), "not") {
-			return t.newMistake(i, next-i+1, "!=", "%s not is not an operator here; write !=", word)
+			return t.newMistake(i, next-i+1, "!=", `"%s not" is not an operator here; write !=`, word)
 		}
 	case "LK", "LIKE":
 		fix, operator := translateLike(t.text(next))
@@ -184,7 +184,7 @@ func (t *tokens) checkWord(i int) (foreignSyntax, int, bool) {
 			fix = "" // in MQSC, % is a character of names
 		}
 		if fix == "" {
-			return t.newMistake(i, 1, "", "%s is not an operator here; there are startsWith, endsWith, contains, and matches with a regular expression", word)
+			return t.newMistake(i, 1, "", "%s is not an operator here; use startsWith, endsWith, contains, or matches (for a regular expression)", word)
 		}
 		return t.newMistake(i, next-i+1, fix, "%s is not an operator here; write %s", word, operator)
 	case "IN":
@@ -305,13 +305,13 @@ func (t *tokens) reportPlaceholder(i int) (foreignSyntax, int, bool) {
 		if known, ok := tivoliNames[name]; ok {
 			fix = known
 		}
-		s, tokenCount, _ := t.newMistake(i, j+2-i, fix, "a formula has names without %s}; write %s", t.text(i), fix)
+		s, tokenCount, _ := t.newMistake(i, j+2-i, fix, "names in a formula must be written without %s}; write %s", t.text(i), fix)
 		if t.table.Lookup(strings.ToUpper(fix)) == nil {
 			s.fix = "" // it would be taken for a text without quotes
 		}
 		return s, tokenCount, true
 	}
-	return t.newMistake(i, 1, "", "a formula has names without %s}", t.text(i))
+	return t.newMistake(i, 1, "", "names in a formula must be written without %s}", t.text(i))
 }
 
 // operandFollows distinguishes the remainder operator in 7 % 2 from the percent sign in 80%.
@@ -478,7 +478,7 @@ func detectTivoliFormula(src string) (Mistake, bool) {
 		return Mistake{}, false
 	}
 	mistake := Mistake{To: len([]rune(src)), Code: "syntax", Message: "this is a formula of Tivoli's situation editor",
-		Help: []string{"the names are listed by: situationd attributes queue"}}
+		Help: []string{"list the attribute names with: situationd attributes queue"}}
 	if translated, ok := translateTivoli(src); ok {
 		mistake.correctedFormula, mistake.Help = translated, nil
 	}

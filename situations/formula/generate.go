@@ -60,7 +60,7 @@ func (g *generator) tryCost(root *term) {
 	e.Load(&row, 0)
 	e.run(program, maxSteps)
 	if e.stepsLeft < 0 {
-		g.fail(g.running[len(g.running)-1].node, "too-costly", "to look a name up, use in or a table", "%v", e.err)
+		g.fail(g.running[len(g.running)-1].node, "too-costly", `to look a name up, use the operator "in" or a table`, "%v", e.err)
 	}
 }
 
@@ -190,7 +190,7 @@ func (g *generator) fold(t *term, operands []ast.Node, code ast.Node) ast.Node {
 func (g *generator) refuseIfOnlyForConstants(t *term) {
 	switch {
 	case t.form == formRange:
-		g.fail(t.node, "too-costly", "", "a range needs constants at both ends, unless it follows the operator in")
+		g.fail(t.node, "too-costly", "", `a range needs constants at both ends, unless it follows the operator "in"`)
 	case t.form == formFunction && (t.name == "date" || t.name == "timezone"):
 		g.fail(t.node, "too-costly", "", "%s takes only constants", t.name)
 	}

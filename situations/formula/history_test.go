@@ -37,17 +37,17 @@ func TestHistoryCall_Errors(t *testing.T) {
 	t.Parallel()
 	for source, want := range map[string]string{
 		"CHANGE() > 0":                       "CHANGE needs one attribute",
-		"CHANGE(CURDEPTH * 2) > 0":           "CHANGE looks at one attribute, not at a calculation",
+		"CHANGE(CURDEPTH * 2) > 0":           "CHANGE takes one attribute, not a calculation",
 		"CHANGE(PUT) > 0":                    "CHANGE needs a number; PUT is a text",
 		"CHANGE(CURDEPT) > 0":                "CURDEPT is not an attribute of a queue; did you mean CURDEPTH?",
 		`CHANGE(CURDEPTH, "5m", 1) > 0`:      "CHANGE needs one attribute",
-		"AVG(CURDEPTH) > 0":                  "AVG needs an attribute and a time, in quotes",
+		"AVG(CURDEPTH) > 0":                  "AVG needs an attribute, and a period in quotes",
 		`AVG(CURDEPTH, "soon") > 0`:          "soon is not a duration",
 		`MAX(CURDEPTH, "0s") > 0`:            "at most 31 days",
 		`MAX(CURDEPTH, "5m")`:                "a formula must be true or false; this one is a number",
 		`change(CURDEPTH) > 0`:               "the function is spelled CHANGE",
 		`SUM(CURDEPTH, "5m") > 0`:            "SUM is not a function here",
-		"MAX(CURDEPTH, MAXDEPTH) > MAXDEPTH": "the time of MAX must be in quotes",
+		"MAX(CURDEPTH, MAXDEPTH) > MAXDEPTH": "the period of MAX must be in quotes",
 	} {
 		if _, err := New(source, sample.Lever{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", source, err, want)

@@ -182,9 +182,9 @@ func (l *formulaLinter) lintChain(n *ast.BinaryNode) {
 		switch {
 		case canAllBe(bounds[subject], isAnd(n)) || l.hasWarned(n):
 		case isAnd(n):
-			l.reportConstant(true, n, False, "no value of "+subject+" meets all its comparisons; did you mean or?")
+			l.reportConstant(true, n, False, "no value of "+subject+` meets all its comparisons; did you mean "or"?`)
 		default:
-			l.reportConstant(true, n, True, "every value of "+subject+" meets one of its comparisons; did you mean and?")
+			l.reportConstant(true, n, True, "every value of "+subject+` meets one of its comparisons; did you mean "and"?`)
 		}
 	}
 }

@@ -91,9 +91,9 @@ func (l *formulaLinter) lintRegexp(subject, pattern *term) {
 	switch {
 	case repeatedCharacter.MatchString(text):
 		l.report(isFlaw, pattern.node, "generic-name", regexpHelp(text),
-			"matches takes a regular expression, in which * stands for any number of the character before it, even none")
+			`"matches" takes a regular expression, in which * stands for any number of the character before it, even none`)
 	case hasOpenPrefix:
-		l.report(isFlaw, pattern.node, "generic-name", regexpHelp(text), "matches takes a regular expression, and finds it anywhere in the text")
+		l.report(isFlaw, pattern.node, "generic-name", regexpHelp(text), `"matches" takes a regular expression, and finds it anywhere in the text`)
 	}
 }
 

@@ -25,7 +25,7 @@ func (l *formulaLinter) lintMicroseconds(t *term) {
 		}
 		for _, limit := range constantsIn(l.table, t.args) {
 			if n := rangeOf(l.table, limit.node).low; 0 < n && n < leastUsual {
-				l.report(n < leastPossible, limit.node, "unit", microsecondsHelp(n, step), "%s counts microseconds", a.Name)
+				l.report(n < leastPossible, limit.node, "unit", microsecondsHelp(n, step), "%s is in microseconds", a.Name)
 				return
 			}
 		}

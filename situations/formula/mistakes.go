@@ -191,7 +191,7 @@ func (r *reporter) reportUnknownFunction(n ast.Node, name string) *term {
 	from := n.Location().From
 	to := from + len([]rune(name))
 	if rateNames[name] != "" {
-		r.failAt(from, to, "unknown-function", "", "%s has no ( )", name)
+		r.failAt(from, to, "unknown-function", "", "%s must be written without ( )", name)
 		if call, ok := n.(*ast.CallNode); ok && len(call.Arguments) == 0 {
 			return r.suggest(n, name)
 		}
@@ -211,7 +211,7 @@ func (r *reporter) reportUnknownFunction(n ast.Node, name string) *term {
 			return &term{}
 		}
 	}
-	return r.failAt(from, to, "unknown-function", "", "%s is not a function here; write %s, or a function of expr", name, strings.Join(FunctionNames, ", "))
+	return r.failAt(from, to, "unknown-function", "", "%s is not a function here; write %s, or a function of the expr language", name, strings.Join(FunctionNames, ", "))
 }
 
 // reportNotWithoutBrackets reports `not CURDEPTH > 5`, which is read as `(not CURDEPTH) > 5`.
@@ -280,14 +280,14 @@ func translateParserError(source string, err error) *Mistake {
 		out.From = 0
 		out.To = 1
 		out.Code = "too-long"
-		out.Message = fmt.Sprintf("a formula has at most %d names and operators; split this one into several situations", MaxNodes)
+		out.Message = fmt.Sprintf("a formula may have at most %d names and operators; split this one into several situations", MaxNodes)
 	case strings.Contains(msg, "unexpected token EOF"), strings.Contains(msg, "unexpected end"):
 		out.From, out.To = max(end-1, 0), max(end, 1)
 		out.Message = "the formula ends too early; something must follow here"
 	case strings.Contains(msg, "unexpected token"):
 		out.Message = "this does not belong here"
 		if word := string([]rune(source)[out.From:out.To]); strings.TrimSpace(word) != "" {
-			out.Message = word + " does not belong here; join two conditions with and or or"
+			out.Message = word + ` does not belong here; join two conditions with "and" or "or"`
 		}
 	case strings.Contains(msg, "unrecognized character"):
 		out.Message = string([]rune(source)[from:from+1]) + " has no meaning in a formula"

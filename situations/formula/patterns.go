@@ -75,7 +75,7 @@ func (p *patterns) measure(text string) error {
 	}
 	tree, err := syntax.Parse(text, syntax.Perl)
 	if fault := new(*syntax.Error); errors.As(err, fault) && (*fault).Code == syntax.ErrInvalidRepeatSize {
-		return errors.New("the counts in { } are at most 1000, also when nested counts are multiplied")
+		return errors.New("a count in { } may be at most 1000, even after nested counts are multiplied")
 	} else if err != nil {
 		return fmt.Errorf("%q is not a regular expression", text)
 	}

@@ -198,9 +198,9 @@ func TextErrors(t *sample.Table, text string, allowed ...string) []Mistake {
 		switch {
 		case s.attr == nil && text[s.from] == '&':
 			e.Message = fmt.Sprintf("&{%s} is not a name that can be replaced", s.name)
-			e.Help = []string{"Tivoli's names here: Queue_Data.Queue_Name, Queue_Data.MQ_Manager_Name, Queue_Data.Input_Opens, Queue_Data.Current_Depth"}
+			e.Help = []string{"the supported Tivoli names are Queue_Data.Queue_Name, Queue_Data.MQ_Manager_Name, Queue_Data.Input_Opens, Queue_Data.Current_Depth"}
 			if t.Group != sample.GroupQueue {
-				e.Help = []string{"Tivoli's names are supported only for queues; write ${NAME}, from: situationd attributes " + string(t.Group)}
+				e.Help = []string{"Tivoli's names are supported only for queues; write ${NAME}, and list the names with: situationd attributes " + string(t.Group)}
 			}
 		case s.attr == nil:
 			e.Message = fmt.Sprintf("${%s} is not an attribute of %s", s.name, sample.Noun(t.Group))
@@ -209,12 +209,12 @@ func TextErrors(t *sample.Table, text string, allowed ...string) []Mistake {
 			}
 			e.Help = []string{"list them: situationd attributes " + string(t.Group)}
 			if strings.ContainsAny(s.name, "+-*/(") {
-				e.Help = []string{"a text cannot calculate; write a fixed value, or pass the attribute to a program with exec"}
+				e.Help = []string{"a text cannot contain a calculation; write a fixed value, or pass the attribute to a program with exec"}
 			}
 		case len(allowed) > 0 && !slices.Contains(allowed, s.attr.Name):
 			e.Code = "label"
 			e.Message = fmt.Sprintf("%s changes from sample to sample, and a label that changes makes a new alert each time", s.attr.Name)
-			e.Help = []string{"in labels: " + yamlfile.OrList(allowed) + "; put it into summary or description"}
+			e.Help = []string{"a label may use only " + yamlfile.OrList(allowed) + "; put this attribute into summary or description"}
 		default:
 			continue
 		}

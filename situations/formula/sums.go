@@ -10,7 +10,7 @@ import (
 
 const (
 	helpSum   = "a formula sees one object at a time; alert on a total in Prometheus, for example: sum(ibmmq_queue_depth) > 1000"
-	helpCount = "a formula cannot count events over time; test the state itself, and a rule that opens and clears often raises the alert Flapping"
+	helpCount = "a formula cannot count events over time; test the state itself; a rule that often opens and clears raises the alert Flapping"
 )
 
 // explainSums adds help to the first mistake of a refused formula that seems to add up several objects, or several samples.

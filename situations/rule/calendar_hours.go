@@ -116,7 +116,7 @@ func CheckZones(entries []Hours) (string, *yamlfile.Mistake) {
 		namesOther := h.zone != nil && h.zone.String() != zone
 		needsOne := h.zone == nil && h.window == nil && !h.isWholeDay()
 		if namesOther || needsOne {
-			return "", hoursMistake("a list has one time zone, so name the same in each entry with times", "%.80s is not in the time zone %s", h.text, zone)
+			return "", hoursMistake("a list may use only one time zone; name the same zone in each entry that has times", "%.80s is not in the time zone %s", h.text, zone)
 		}
 	}
 	return zone, nil

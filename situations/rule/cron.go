@@ -35,7 +35,7 @@ const (
 // Errors for the days that other schedulers write with L, W and #.
 var (
 	ErrMonthEnd   = errors.New("a cron line cannot name the last day of a month")
-	ErrNthWeekday = errors.New("a cron line has no #, L or W")
+	ErrNthWeekday = errors.New("a cron line may not use #, L or W")
 )
 
 var (

@@ -68,7 +68,7 @@ func (s *Situation) describeObstacles(rows []*sample.Row) (text string) {
 		}
 	}
 	if len(lacking) > 0 {
-		text += fmt.Sprintf("\n%s gets no %s now from %s", s.Name, strings.Join(sortedSet(attrs), " or "), wording.List(lacking, maxSkippedNames))
+		text += fmt.Sprintf("\n%s currently has no value of %s for %s", s.Name, strings.Join(sortedSet(attrs), " or "), wording.List(lacking, maxSkippedNames))
 	}
 	if len(single) > 0 {
 		text += fmt.Sprintf("\n%s needs allow_last to disable a queue without other instances: %s", s.Name, wording.List(single, maxSkippedNames))

@@ -45,7 +45,7 @@ func ParseCron(line string, loc *time.Location) (s Schedule, err error) {
 		loc = time.UTC
 	}
 	if strings.Contains(line, "TZ=") {
-		return Schedule{}, errors.New("a cron line has no time zone here; the file's timezone key sets it")
+		return Schedule{}, errors.New("a cron line may not name a time zone; remove it, and set the file's key timezone")
 	}
 	if rest, ok := strings.CutPrefix(line, "@every"); ok {
 		d, parseErr := time.ParseDuration(strings.TrimSpace(rest))
@@ -55,7 +55,7 @@ func ParseCron(line string, loc *time.Location) (s Schedule, err error) {
 		return Schedule{Every: d}, nil
 	}
 	if n := len(strings.Fields(line)); n != 5 && !strings.HasPrefix(line, "@") {
-		return Schedule{}, fmt.Errorf("a cron line has five fields, minute hour day month weekday; this has %d", n)
+		return Schedule{}, fmt.Errorf("a cron line needs five fields (minute hour day month weekday); this has %d", n)
 	}
 	times, err := newCronTimes(line, loc)
 	if err != nil {

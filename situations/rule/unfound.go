@@ -96,13 +96,13 @@ func (s *Situation) WhyNot(item string, obs *sample.Observation) string {
 	row := f.findRow(item)
 	switch {
 	case name.Group != WatchedGroup(&s.Watch):
-		return fmt.Sprintf("the rule is about %ss", WatchedGroup(&s.Watch))
+		return fmt.Sprintf("the rule watches only %ss", WatchedGroup(&s.Watch))
 	case row == nil:
 		return cmp.Or(whyProbeIsEmpty(&s.Watch, obs.Around), f.absentMessage(name.Name))
 	case s.Watch.Match(row):
 		return ""
 	case !WatchedNames(&s.Watch).Match(name.Name):
-		return "the rule is about " + WatchedNames(&s.Watch).toYAML("*")
+		return "the rule watches only " + WatchedNames(&s.Watch).toYAML("*")
 	}
 	return f.whyNotWatched(row)
 }
@@ -260,7 +260,7 @@ func (f *itemFinder) absentMessage(name string) string {
 	case similar == "":
 		return text
 	case strings.EqualFold(similar, name):
-		return text + ", but " + similar + "; names are case-sensitive"
+		return text + ", but it has " + similar + "; names are case-sensitive"
 	}
 	return text + "; did you mean " + similar + "?"
 }

@@ -81,8 +81,8 @@ func TestSituation_WhyNot(t *testing.T) {
 	for item, want := range map[string]string{
 		"DCQ1":                                "DCQ1 is in the cluster C1, but the rule watches cluster C9",
 		"dcq1":                                "SHOP has no queue dcq1, but DCQ1; names are case-sensitive",
-		"ORDERS.IN":                           `the rule is about "DCQ*"`,
-		sample.ChannelItem("TO.QM1").String(): "the rule is about queues",
+		"ORDERS.IN":                           `the rule watches only "DCQ*"`,
+		sample.ChannelItem("TO.QM1").String(): "the rule watches only queues",
 	} {
 		if got := s.WhyNot(item, unfoundObs()); got != want {
 			t.Errorf("%s: %q, want %q", item, got, want)

@@ -21,8 +21,8 @@ func TestActionKeys_OneFindingEach(t *testing.T) {
 	}{
 		{"exec: [/bin/true], attempts: 0", "from 1 to 1000"},
 		{"exec: [/bin/true], attempts: 1001", "from 1 to 1000"},
-		{"redistribute: true, attempts: 3", "cannot be used beside redistribute"},
-		{"event: x, while_down: true", "error: while_down has no effect beside event"},
+		{"redistribute: true, attempts: 3", "cannot be used with redistribute"},
+		{"event: x, while_down: true", "error: while_down has no effect with event"},
 		{"exec: [/bin/true], while_down: true", "error: while_down has no effect"},
 	} {
 		_, problems := Load(fileWithAction("CURDEPTH > 1", tc.action))

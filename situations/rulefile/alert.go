@@ -30,7 +30,7 @@ func (l *loader) readAlert(s *parsedSituation, entries yamlfile.Entries) *rule.A
 	}
 	if severityNode != nil {
 		if m := yamlfile.Follow(n); m != nil && m.Kind == yaml.MappingNode && hasKey(m, "severity") {
-			l.Fail(l.At(entries.Key("severity")), "twice", "", "the severity is set here and in alert")
+			l.Fail(l.At(entries.Key("severity")), "twice", "", "the severity is set twice, here and under the key alert; remove one")
 		}
 		a.Severity = l.OneOf(severityNode, "severity", severities)
 	}
@@ -59,7 +59,7 @@ func (l *loader) readAlertMap(a *rule.Alert, n *yaml.Node) {
 		case "runbook":
 			a.Runbook = l.readText(e.Value, "runbook")
 			if u, err := url.Parse(a.Runbook); a.Runbook != "" && (err != nil || u.Scheme == "") {
-				l.Fail(l.At(e.Value), "value", "write: runbook: https://...", "runbook is a URL")
+				l.Fail(l.At(e.Value), "value", "write: runbook: https://...", "runbook must be a URL")
 			}
 		case "labels":
 			a.Labels = l.readLabels(e.Value)
@@ -70,7 +70,7 @@ func (l *loader) readAlertMap(a *rule.Alert, n *yaml.Node) {
 func (l *loader) readLabels(n *yaml.Node) []rule.Label {
 	m := yamlfile.Follow(n)
 	if m.Kind != yaml.MappingNode {
-		l.Fail(l.At(n), "type", "write: labels: {service: orders}", "labels is a map of keys and values; this is %s", l.KindOf(m))
+		l.Fail(l.At(n), "type", "write: labels: {service: orders}", "labels must be a map of keys and values; this is %s", l.KindOf(m))
 		return nil
 	}
 	var out []rule.Label
@@ -82,7 +82,7 @@ func (l *loader) readLabels(n *yaml.Node) []rule.Label {
 			l.Fail(l.At(k), "label", p.Help, "%s", p.Message)
 			continue
 		case slices.Contains(reservedLabels, name) || (name == string(sample.GroupChannel) && l.group == sample.GroupChannel):
-			l.Fail(l.At(k), "label", "", "the label %s is set for every alert", name)
+			l.Fail(l.At(k), "label", "", "the label %s is reserved, because situationd sets it on every alert", name)
 			continue
 		case slices.ContainsFunc(out, func(x rule.Label) bool { return x.Name == name }):
 			l.Fail(l.At(k), "twice", "", "%s is listed twice", name)

@@ -17,7 +17,7 @@ import (
 func (l *loader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
 	for _, e := range entries {
 		if e.Name != "availability" {
-			l.Fail(l.At(e.Key), "unknown-key", "write it inside: availability: {"+e.Name+": ...}", "%s cannot be used beside availability", e.Name)
+			l.Fail(l.At(e.Key), "unknown-key", "write it inside: availability: {"+e.Name+": ...}", "%s cannot be used outside the availability map", e.Name)
 		}
 	}
 	value := entries.Get("availability")
@@ -86,7 +86,7 @@ func (l *loader) readLever(value *yaml.Node, keys yamlfile.Entries) sample.Verb 
 	n := keys.Get("by")
 	if n == nil {
 		l.Fail(l.At(value), "missing", "write: by: priority\nit never fails a put and needs no peer; the other values are put and rank",
-			"availability has no by")
+			"availability needs the key by, which names the attribute to lower")
 		return ""
 	}
 	return sample.Verb(l.OneOf(n, "by", []string{"put", "rank", "priority"}))
@@ -99,11 +99,11 @@ func (l *loader) readAvailabilityName(value *yaml.Node, keys yamlfile.Entries) (
 	}
 	q := keys.Get("queue")
 	if q == nil {
-		l.Fail(l.At(value), "missing", "write: availability: {queue: DCQ1, by: put}", "availability has no queue")
+		l.Fail(l.At(value), "missing", "write: availability: {queue: DCQ1, by: put}", "availability needs the key queue")
 		return "", value
 	}
 	if m := yamlfile.Follow(q); m.Kind == yaml.SequenceNode {
-		l.Fail(l.At(q), "missing", "write: name: orders", "availability of several queues needs a name")
+		l.Fail(l.At(q), "missing", "write: name: orders", "an availability rule for several queues needs a name")
 		return "", q
 	}
 	return l.readSituationName(q), q
@@ -114,7 +114,7 @@ func (l *loader) readAvailabilityWatch(keys yamlfile.Entries) rule.Watch {
 	if q := keys.Get("queue"); q != nil {
 		w.Queue = l.readNames(q, "queue", false)
 	} else {
-		l.Fail(l.At(keys.Key("by")), "missing", "write: availability: {queue: DCQ1, by: put}", "availability has no queue")
+		l.Fail(l.At(keys.Key("by")), "missing", "write: availability: {queue: DCQ1, by: put}", "availability needs the key queue")
 	}
 	if c := keys.Get("cluster"); c != nil {
 		w.Cluster = l.readNames(c, "cluster", false)
@@ -160,7 +160,7 @@ func (l *loader) buildServiceSituation(s *parsedSituation, keys yamlfile.Entries
 	case yamlfile.Listed(yamlfile.Follow(n).Value, []string{"never"}) != "":
 		s.Alert = nil
 	default:
-		l.Fail(l.At(n), "unknown-value", "leave it out for a warning, or write a map such as {severity: critical}", "alert is a map or never")
+		l.Fail(l.At(n), "unknown-value", "leave it out for a warning, or write a map such as {severity: critical}", "alert must be a map, or the word never")
 	}
 }
 
@@ -174,8 +174,8 @@ func (l *loader) lintEarly(s *parsedSituation, keys yamlfile.Entries) {
 	if s.Actions[i].ToIdle {
 		names, verb = "early and to_idle", "have"
 	}
-	l.flaw(l.At(keys.Get("redistribute")), "early", "leave out sample, for and clear_for, also under defaults: they follow from max_wait\nor leave out "+names,
-		"%s %s no effect: a rule with sample, for or clear_for keeps those times", names, verb)
+	l.flaw(l.At(keys.Get("redistribute")), "early", "leave out the keys sample, for and clear_for, also under defaults: they follow from max_wait\nor leave out "+names,
+		"%s %s no effect: the rule sets its own times with the key sample, for or clear_for", names, verb)
 }
 
 // deriveAvailabilityTimes derives the times that a rule does not state from max_wait, and checks the
@@ -202,16 +202,16 @@ func (l *loader) deriveAvailabilityTimes(s *parsedSituation, settings *sharedSet
 	}
 	timeToLower := rule.TimeToOpen(s.Situation)
 	if timeToLower == s.MaxWait && settings.forNode != nil {
-		l.Warn(l.At(settings.forNode), "max-wait", "leave out for: it follows from max_wait",
+		l.Warn(l.At(settings.forNode), "max-wait", `leave out the key "for": it follows from max_wait`,
 			"with these times it can take all of max_wait (%s) to lower the instance, so its messages will be late", yamlfile.FormatDuration(timeToLower))
 	}
 	if timeToLower <= s.MaxWait {
 		return
 	}
 	sufficientWait := min(2*timeToLower, yamlfile.MaxDuration)
-	help := "write: max_wait: " + yamlfile.FormatDuration(sufficientWait) + "\nor leave out sample and for: they follow from max_wait"
+	help := "write: max_wait: " + yamlfile.FormatDuration(sufficientWait) + "\nor leave out the keys \"sample\" and \"for\": they follow from max_wait"
 	if settings.maxWaitNode != nil {
-		l.Fail(l.At(settings.maxWaitNode), "max-wait", help, "max_wait is %s, but with a sample %s and for %s it can take %s to lower the instance",
+		l.Fail(l.At(settings.maxWaitNode), "max-wait", help, "max_wait is %s, but with a sample %s and \"for: %s\" it can take %s to lower the instance",
 			yamlfile.FormatDuration(s.MaxWait), rule.DescribeInterval(&s.Schedule), rule.FormatPersistence(&s.For), yamlfile.FormatDuration(timeToLower))
 		return
 	}

@@ -213,9 +213,9 @@ func checkRenamed(list []*parsedSituation) {
 		at := s.doc.At(s.renamedNode)
 		switch other := successorOf[s.RenamedFrom]; {
 		case s.RenamedFrom == s.Name:
-			s.doc.Fail(at, "name", "write the old name", "%s is the present name", s.Name)
+			s.doc.Fail(at, "name", "write the old name", "renamed_from names %s, which is the rule's current name", s.Name)
 		case names[s.RenamedFrom]:
-			s.doc.Fail(at, "twice", "", "there is still a situation called %s", s.RenamedFrom)
+			s.doc.Fail(at, "twice", "", "renamed_from names %s, but a situation of that name still exists", s.RenamedFrom)
 		case other != nil:
 			s.doc.Fail(at, "twice", "", "%s has the same old name, %s", other.Name, s.RenamedFrom)
 		}

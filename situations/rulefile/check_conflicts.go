@@ -58,7 +58,7 @@ func checkLevers(a, b *parsedSituation) {
 			subject = "situation " + a.Name
 		}
 		b.doc.Fail(at, "put-and-rank", "lower a queue by only one attribute: MQ compares CLWLRANK before it checks PUT, and a disabled instance of the highest rank stops every put",
-			"%s sets %s of the same queue, this sets %s", subject, pair[0], pair[1])
+			"%s sets %s of the same queue, and this rule sets %s", subject, pair[0], pair[1])
 		return
 	}
 }

@@ -52,7 +52,7 @@ func (w *checkBudget) checkRefs(list []*parsedSituation) {
 				slices.Reverse(chain)
 			}
 			if chain != nil {
-				s.doc.Fail(at, "loop", "", "this formula leads back to its own situation: %s", strings.Join(append([]string{s.Name}, chain...), " asks for "))
+				s.doc.Fail(at, "loop", "", "this formula leads back to its own situation: %s", strings.Join(append([]string{s.Name}, chain...), " refers to "))
 				continue
 			}
 			if !other.Enabled || !w.namesOverlap(&other.Distribution, &s.Distribution) {
@@ -146,8 +146,8 @@ func (w *checkBudget) checkUntil(list []*parsedSituation) {
 			continue
 		}
 		if overlaps := w.situationsOverlap(other, s); !overlaps || !other.Enabled {
-			s.report(!overlaps && !s.hasErrors && !other.hasErrors, at, "until-never", fmt.Sprintf("remove until, and add to the formula: and not SITUATION(%q)", name),
-				"%s is never open for an item that %s watches, so it ends nothing", name, s.Name)
+			s.report(!overlaps && !s.hasErrors && !other.hasErrors, at, "until-never", fmt.Sprintf("remove the key until, and add to the formula: and not SITUATION(%q)", name),
+				"%s is never open for an item that %s watches, so the key until has no effect", name, s.Name)
 		}
 	}
 }

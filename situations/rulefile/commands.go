@@ -31,7 +31,7 @@ func (l *loader) readProgram(n *yaml.Node, key string) []string {
 			}
 			help = "the command does not run in a shell; write: " + key + ": [" + program + "]"
 		}
-		l.Fail(l.At(n), "type", help, "%s is a list of a program and its arguments; this is %s", key, l.KindOf(list))
+		l.Fail(l.At(n), "type", help, "%s must be a list of a program and its arguments; this is %s", key, l.KindOf(list))
 		return nil
 	}
 	if len(list.Content) == 0 {
@@ -81,7 +81,7 @@ func (l *loader) readProgramName(n *yaml.Node, key string) string {
 	case s == "":
 		l.Fail(l.At(n), "missing", "", "%s names no program", key)
 	case formula.HasPlaceholders(l.table, s):
-		l.Fail(l.At(n), "program", "", "the program must be a fixed name; names are replaced only in its arguments")
+		l.Fail(l.At(n), "program", "", "the program must be a fixed name; ${...} is replaced only in its arguments")
 	case strings.Contains(s, "/") && !path.IsAbs(s):
 		dir := l.Dir
 		if dir == "" {
@@ -114,7 +114,7 @@ func (l *loader) readMQSC(n *yaml.Node) string {
 		l.Fail(l.At(n), "value", "write each command as an item of its own", "a command must be on one line")
 		return ""
 	case !mqscStart.MatchString(s):
-		l.Fail(l.At(n), "value", sample.ExampleCommand(l.group), "a command begins with a verb and an object type")
+		l.Fail(l.At(n), "value", sample.ExampleCommand(l.group), "a command must begin with a verb and an object type")
 		return ""
 	case strings.ContainsAny(s[len(s)-1:], ";+-"):
 		l.Fail(l.At(n), "value", "end it without "+s[len(s)-1:], "a command must not end with a continuation character or a semicolon")
@@ -138,9 +138,9 @@ func (l *loader) readWebhookURL(n *yaml.Node) string {
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 	switch {
 	case strings.ContainsAny(hostOfURL(s), "$&"):
-		l.Fail(l.At(n), "url", "", "the host must be a fixed name; names are replaced only after it")
+		l.Fail(l.At(n), "url", "", "the host must be a fixed name; ${...} is replaced only in the rest of the address")
 	case !isHTTP || u.Host == "":
-		l.Fail(l.At(n), "url", "write: webhook: https://...", "webhook is an http or https address")
+		l.Fail(l.At(n), "url", "write: webhook: https://...", "webhook must be an http or https address")
 	case u.User != nil:
 		l.Fail(l.At(n), "secret", "", "the address has a password in it; passwords do not belong in this file")
 	case !l.isShortened(n, s):

@@ -58,7 +58,7 @@ func (l *loader) readUntil(s *parsedSituation, n *yaml.Node) {
 		s.Until.After = l.Duration(v, "after")
 	}
 	if len(entries) == 0 && len(yamlfile.Follow(n).Content) == 0 {
-		l.Fail(l.At(n), "missing", "write: until: {after: 1h}, or until: {situation: Other}", "until has no condition")
+		l.Fail(l.At(n), "missing", "write: until: {after: 1h}, or until: {situation: Other}", "the key until has no condition")
 	}
 }
 
@@ -105,7 +105,7 @@ func (l *loader) readMinAvailable(g *rule.GuardLimits, n *yaml.Node) {
 		maxValue = 100
 	}
 	if err != nil || number < 0 || number > maxValue || digits != strconv.Itoa(number) {
-		l.Fail(l.At(n), "value", "write: min_available: 1, or 30%", "min_available is a number of instances, or a share of them in percent, not %s", text)
+		l.Fail(l.At(n), "value", "write: min_available: 1, or 30%", "min_available must be a number of instances, or a share of them in percent, not %s", text)
 		return
 	}
 	g.Available = number
@@ -116,7 +116,7 @@ func (l *loader) readMinAvailable(g *rule.GuardLimits, n *yaml.Node) {
 // readExpect reads the names that must exist. The situation must watch each of them.
 func (l *loader) readExpect(s *parsedSituation, n *yaml.Node) {
 	if l.group != sample.GroupQueue && l.group != sample.GroupChannel {
-		l.Fail(l.At(n), "value", "", "expect is about queues and channels, not about %s", sample.Noun(l.group))
+		l.Fail(l.At(n), "value", "", "the key expect works only for queues and channels, not for %s", sample.Noun(l.group))
 		return
 	}
 	nodes := l.List(n, "expect")

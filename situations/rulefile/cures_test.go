@@ -10,7 +10,7 @@ import (
 func TestHabitsFromOtherProducts_LeadToTheirCure(t *testing.T) {
 	t.Parallel()
 	for keys, cure := range map[string]string{
-		"formula: CURDEPTH > 0, alert: {after: 5m}":                                       "a second rule with the same formula and a longer for",
+		"formula: CURDEPTH > 0, alert: {after: 5m}":                                       "a second rule with the same formula and a longer \"for\"",
 		`formula: CURDEPTH > 0, actions: [{webhook: "https://chat.example/x", body: hi}]`: "text is the alert's summary",
 		`formula: CURDEPTH > 0, actions: [{webhook: {url: "https://a/", body: hi}}]`:      "text is the alert's summary",
 		`formula: 'QUEUE("X").CURDEPTH > 0'`:                                              `SITUATION("Name")`,

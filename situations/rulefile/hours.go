@@ -55,7 +55,7 @@ func (l *loader) readCalendar(n *yaml.Node, key string, nodes []*yaml.Node, read
 	case mistake != nil:
 		l.Fail(l.At(n), "timezone", mistake.Help, "%s", mistake.Message)
 	case c.IsNever():
-		l.flaw(l.At(n), "never-true", "the last matching entry wins, so write the wider one first", "the exclusions leave no time in %s", key)
+		l.flaw(l.At(n), "never-true", "the last matching entry wins, so write the wider entry first", "the exclusions leave no time in %s", key)
 	case c.ExcludesTooEarly():
 		l.Warn(l.At(n), "hours-order", `write the hours first, and their exclusions last: ["08:00-18:00", "!Sat-Sun"]`,
 			"a list that begins with an exclusion covers all other times, so the hours after the exclusion have no effect")
@@ -93,20 +93,20 @@ func (l *loader) readWindow(n *yaml.Node, ruleActs bool) (w rule.Window, ok bool
 		case err != nil:
 			l.Fail(l.At(v), "cron", cronHelp(err, `write: cron: "0 3 * * 0"`), "%s: %s", text, err)
 		case start.Cron == "":
-			l.Fail(l.At(v), "cron", `write: cron: "0 3 * * 0"`, "a window begins at a time of day, not at intervals")
+			l.Fail(l.At(v), "cron", `write: cron: "0 3 * * 0"`, "a window must begin at a time of day, not at an interval")
 		}
 		l.lintCron(v, &start)
 		w.Start = start
 	}
 	if v := entries.Get("for"); v == nil {
-		l.Fail(l.At(n), "missing", "write: for: 2h", "a window needs the key for, which sets its length")
+		l.Fail(l.At(n), "missing", "write: for: 2h", `a window needs the key "for", which sets its length`)
 	} else {
 		w.For = l.Duration(v, "for")
 		if w.For > maxWindowLength {
 			l.Fail(l.At(v), "duration", `write dates instead, such as "2027-12-20..2028-01-05"; or a cron line for all its days, with for: 1d`,
-				"a window lasts at most %s", yamlfile.FormatDuration(maxWindowLength))
+				"a window may last at most %s", yamlfile.FormatDuration(maxWindowLength))
 		} else if w.For <= 0 && l.Count() == problemsBefore {
-			l.Fail(l.At(v), "duration", "write: for: 2h", "a window must be longer than that")
+			l.Fail(l.At(v), "duration", "write: for: 2h", "this window is too short")
 		}
 	}
 	if !ruleActs {
@@ -117,7 +117,7 @@ func (l *loader) readWindow(n *yaml.Node, ruleActs bool) (w rule.Window, ok bool
 	}
 	ok = l.Count() == problemsBefore
 	if ok && rule.NeverCloses(&w) {
-		l.flaw(l.At(n), "constant", "make for shorter than the time between two starts; to stop the rule, write enabled: false",
+		l.flaw(l.At(n), "constant", `make "for" shorter than the time between two starts; to stop the rule, write enabled: false`,
 			"this window never closes: it begins again before it ends")
 	}
 	return w, ok

@@ -57,7 +57,7 @@ func TestLoad_OverBudget_Refused(t *testing.T) {
 		"wide ranges without case":  {matches(1, "(?i)"+strings.Repeat(`[\x{100}-\x{1e900}]`, 150)), "regular expressions of this formula are too large"},
 		"repeats in many patterns":  {matches(60, strings.Repeat("z{1000}", 19)), "regular expressions of the formulas are too large together"},
 		"ranges in many formulas":   {manySituations(30, "  - {name: S%d, watch: {queue: Q}, severity: minor, formula: CURDEPTH > last(1..49000)}\n"), "texts of the formulas are too large together"},
-		"aliases of aliases":        {manySituations(0, "") + bomb, "with its aliases written out"},
+		"aliases of aliases":        {manySituations(0, "") + bomb, "with its YAML aliases expanded"},
 		"an error in every line":    {manySituations(4000, "  - {name: S%d}\n"), "at least"},
 		"a long loop of references": {manySituations(300, "  - {name: S%[1]d, watch: {queue: Q}, formula: 'SITUATION(\"S1\") or SITUATION(\"S%[1]d\")'}\n"), "leads back"},
 	} {

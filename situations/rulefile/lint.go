@@ -25,7 +25,7 @@ func (l *loader) lintSituation(s *parsedSituation, entries yamlfile.Entries) {
 	for i := range s.Actions {
 		if l.ignoresLocalSenders(&s.Actions[i]) && s.Actions[i].Lowest() {
 			l.flaw(verbPlace(l.Document, s.actionNodes[i]), "useq", "write on_clear: revert, which also sets and restores CLWLUSEQ(ANY)\n"+
-				"or write beside it: useq: any, or useq: keep if they are meant to stay local",
+				"or add useq: any to this action, or useq: keep if those puts should stay local",
 				"applications on this queue manager keep putting to the local instance unless CLWLUSEQ is ANY")
 		}
 	}
@@ -77,7 +77,7 @@ func (l *loader) lintRecovery(s *parsedSituation) {
 		})
 	}
 	if !canClear {
-		l.report(!isSwitched(s.Formula) && !isSwitched(s.Recovery), l.At(s.recoveryNode), "constant", "write the condition of the end, such as CURDEPTH < 50 for the formula CURDEPTH > 100",
+		l.report(!isSwitched(s.Formula) && !isSwitched(s.Recovery), l.At(s.recoveryNode), "constant", "write the condition that ends the situation, such as CURDEPTH < 50 for the formula CURDEPTH > 100",
 			"this is never true while the formula is false, so the situation would never end")
 	}
 }
@@ -100,7 +100,7 @@ func (l *loader) lintConstant(s *parsedSituation) {
 		}
 		return len(seen) < 2
 	})
-	const help = "check its and, or and not, and the direction of each comparison"
+	const help = `check each "and", "or" and "not", and the direction of each comparison`
 	at := l.At(s.formulaNode)
 	switch {
 	case len(seen) != 1:

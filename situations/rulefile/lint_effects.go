@@ -115,7 +115,7 @@ var loadAttrs = sample.RemoteAttrs |
 
 // resultsOf returns the results of an action for its own object.
 func (l *loader) resultsOf(s *rule.Situation, a *rule.Action, undone []string) (results []actionResult) {
-	const waitForReader = "write when the fault is over, such as recovery: IPPROCS > 0"
+	const waitForReader = "add a condition that shows the fault is over, such as recovery: IPPROCS > 0"
 	attrs, set := ownAttributes(s, a), leverValues(s)
 	for _, attr := range l.table.Select(rule.UsedAttrs(s)) {
 		if slices.Contains(attrs, attr.Name) && slices.Contains(undone, attr.Name) {
@@ -211,7 +211,7 @@ func (l *loader) lintChannelStart(s *parsedSituation) {
 func (l *loader) lintSingleRun(s *parsedSituation) {
 	i := slices.IndexFunc(s.Actions, func(a rule.Action) bool { return a.LimitsRuns() && a.Attempts > 1 })
 	if i >= 0 && s.ActAgain == (rule.ActAgain{}) && !s.IsCronRule() {
-		l.Warn(verbPlace(l.Document, s.actionNodes[i]), "attempts-once", "to run it again while the formula stays true, and then page, add act_again: {after: 5m}",
-			"without act_again, attempts repeats this program only after a failure; once it exits with 0, it does not run again, even if the formula stays true")
+		l.Warn(verbPlace(l.Document, s.actionNodes[i]), "attempts-once", "to run it again while the formula stays true, and then page you, add act_again: {after: 5m}",
+			"without act_again, the key attempts repeats this program only after a failure; once it exits with 0, it does not run again, even if the formula stays true")
 	}
 }

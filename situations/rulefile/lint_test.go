@@ -301,7 +301,7 @@ func TestMessages_LeadToTheirCure(t *testing.T) {
 		`watch: {queue: A}, formula: PUTRATE / GETRATE > 2, for: 5m`:            `CHANGE(PUTS, "5m") > 2 * CHANGE(GETS, "5m"), and write for: 2`,
 		`watch: {queue: A}, formula: 'AVG(PUTRATE, "5m") > 2'`:                  `CHANGE(PUTS, "5m")`,
 		deep + "actions: [{redistribute: {to: B}}]":                             "run a program with exec",
-		deep + "actions: [{event: '${MAXDEPTH * 2}'}]":                          "a text cannot calculate",
+		deep + "actions: [{event: '${MAXDEPTH * 2}'}]":                          "a text cannot contain a calculation",
 		deep + "on_clear: revert":                                               "remove on_clear too",
 		`watch: {queue: A}, formula: QTIME > 2`:                                 "write 2000000",
 		`watch: {queue: A}, formula: CHANGE(CURDEPTH) > 0, for: 10m`:            `CHANGE(CURDEPTH, "10m") > 0`,

@@ -27,12 +27,12 @@ func (l *loader) lintTimes(s *parsedSituation, entries yamlfile.Entries, setting
 		l.lintMaxWait(s, l.At(settings.maxWaitNode), entries.Key("max_wait") != nil)
 	}
 	if n := entries.Get("for"); n != nil && rule.IsDailyOrRarer(&s.Schedule) && s.For.Duration > 0 && s.For.Duration < 24*time.Hour {
-		l.flaw(l.At(n), "period", "leave out for; or write an interval in sample, and the hours in during",
+		l.flaw(l.At(n), "period", `leave out "for"; or write an interval under "sample", and the hours under "during"`,
 			"a rule with a cron line is sampled only at those times, so %s would open at the next one, a day or more later", s.Name)
 	}
 	for key, hours := range map[string]*rule.Calendar{"during": &s.During, "served": &s.Served} {
 		if !s.hasErrors && !hours.IsNever() && !hours.Fits(&s.Schedule, s.For.Duration) {
-			l.flaw(l.At(entries.Get(key)), "never-true", "widen the hours, or change sample and for", "with its sample and for, %s can never open within these hours", s.Name)
+			l.flaw(l.At(entries.Get(key)), "never-true", `widen the hours, or change "sample" and "for"`, `with its values of "sample" and "for", %s can never open within these hours`, s.Name)
 		}
 		l.lintAgeAtOpening(s, hours, settings.forNode != nil)
 	}
@@ -49,7 +49,7 @@ func (l *loader) lintMaxWait(s *parsedSituation, at yamlfile.Place, isOwn bool) 
 	worst := rule.TimeToOpen(s.Situation)
 	seesChangeAtOnce := s.Schedule.OnChange && l.group == sample.GroupQueue && s.For.Samples <= 1 && s.For.Duration == 0
 	if worst > s.MaxWait && !seesChangeAtOnce {
-		l.report(isOwn, at, "max-wait", "shorten sample or for, or raise max_wait",
+		l.report(isOwn, at, "max-wait", `shorten "sample" or "for", or raise max_wait`,
 			"it can take %s to notice this, but max_wait is %s", yamlfile.FormatDuration(worst), yamlfile.FormatDuration(s.MaxWait))
 	}
 }
@@ -60,8 +60,8 @@ func (l *loader) lintAttempts(s *parsedSituation) {
 	ends := s.Until.After > 0 || s.Until.Situation != ""
 	i := slices.IndexFunc(s.Actions, func(a rule.Action) bool { return a.Attempts > 0 && (!a.LimitsRuns() || !s.CountsRuns()) })
 	if repeats && !ends && i >= 0 {
-		l.Warn(verbPlace(l.Document, s.actionNodes[i]), "attempts-again", "until: {after: 1h} ends the repeats, but also the alert; so page from a second rule with the same formula, and for: 1h",
-			"attempts limits only the retries after a failure; act_again starts a new count each time, so this action repeats without limit")
+		l.Warn(verbPlace(l.Document, s.actionNodes[i]), "attempts-again", "until: {after: 1h} ends the repeats, but also the alert; so send the alert from a second rule with the same formula, and for: 1h",
+			"the key attempts limits only the retries after a failure; act_again starts a new count each time, so this action repeats without limit")
 	}
 }
 
@@ -93,7 +93,7 @@ func (l *loader) lintHistory(s *parsedSituation, condition *formula.Formula, n *
 		}
 		help := fmt.Sprintf("compare with an earlier value, as in "+example+", and write %[2]s: 2 samples", yamlfile.FormatDuration(period), key)
 		l.report(every < steadyInterval, l.At(n), "steady-change", help,
-			"this needs a change at each of %d samples in a row; one sample without a change starts the count of %s again", samples, key)
+			"this needs a change at each of %d samples in a row; one sample without a change restarts the count for the key %q", samples, key)
 	}
 }
 

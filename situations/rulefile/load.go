@@ -136,7 +136,7 @@ func (l *loader) readFile(data []byte) {
 		l.requireOnlyComments(data)
 		return
 	}
-	top := l.Mapping(l.Root, placeTop, "a rule file begins with: version: 3")
+	top := l.Mapping(l.Root, placeTop, "begin the rule file with: version: 3")
 	if top == nil {
 		return
 	}
@@ -170,7 +170,7 @@ func (l *loader) readFile(data []byte) {
 	}
 	list := yamlfile.Follow(n)
 	if list.Kind != yaml.SequenceNode && list.Tag != "!!null" {
-		l.Fail(l.At(n), "type", "write: - name: ... for each", "situations is a list; this is %s", l.KindOf(list))
+		l.Fail(l.At(n), "type", "write: - name: ... for each", "situations must be a list; this is %s", l.KindOf(list))
 		return
 	}
 	for _, item := range list.Content {

@@ -40,7 +40,7 @@ func (n *macroTable) names() []string {
 func (l *loader) forEachNamedEntry(n *yaml.Node, key, help string, read func(name string, v *yaml.Node)) {
 	m := yamlfile.Follow(n)
 	if m.Kind != yaml.MappingNode {
-		l.Fail(l.At(n), "type", help, "%s is a map of names; this is %s", key, l.KindOf(m))
+		l.Fail(l.At(n), "type", help, "%s must be a map of names; this is %s", key, l.KindOf(m))
 		return
 	}
 	for i := 0; i+1 < len(m.Content); i += 2 {
@@ -52,7 +52,7 @@ func (l *loader) forEachNamedEntry(n *yaml.Node, key, help string, read func(nam
 			l.Fail(l.At(k), "too-long", "", "%s has more than %d names", key, maxMacros)
 			return
 		case !macroName.MatchString(k.Value):
-			l.Fail(l.At(k), "name", help, "%q is not a name here; it has letters, digits and _", k.Value)
+			l.Fail(l.At(k), "name", help, "%q is not a valid name; use only letters, digits and _", k.Value)
 		case l.macroTable.listLiterals[k.Value] != "" || l.macroTable.macros[k.Value] != "":
 			l.Fail(l.At(k), "twice", "", "another list or macro is called %s already", k.Value)
 		default:

@@ -17,7 +17,7 @@ var leverKeys = map[string]string{sample.AttrRank: "rank", sample.AttrPriority: 
 
 // keyCures has the cures for keys that authors know from other products, by place and key.
 var keyCures = map[[2]string]string{
-	{placeAlert, "after"}:     "an alert fires when its rule opens; to alert later, write a second rule with the same formula and a longer for",
+	{placeAlert, "after"}:     "an alert fires when its rule opens; to alert later, write a second rule with the same formula and a longer \"for\"",
 	{placeRedistribute, "to"}: "a move goes only to other instances of the same cluster queue; for another queue, run a program with exec",
 	{placeAction, "body"}:     helpWebhookBody,
 }
@@ -40,7 +40,7 @@ func (l *loader) withoutMQSCKeys(n *yaml.Node, place string) *yaml.Node {
 		case help != "":
 			l.Fail(l.At(key), "unknown-key", help, "%s has no key %s", place, key.Value)
 		case key.Value == "webhook" && value.Kind == yaml.MappingNode && hasKey(value, "body"):
-			l.Fail(l.At(key), "type", "write: webhook: https://...\n"+helpWebhookBody, "webhook is an address, and has no key body")
+			l.Fail(l.At(key), "type", "write: webhook: https://...\n"+helpWebhookBody, "webhook must be an address, and takes no key body")
 		default:
 			rest.Content = append(rest.Content, pair...)
 		}

@@ -25,7 +25,7 @@ func hasNoContent(root *yaml.Node) bool {
 // requireOnlyComments checks a file whose document is empty. Comments are the work of a person, whereas a blank file
 // is more likely a failed save.
 func (l *loader) requireOnlyComments(data []byte) {
-	const help = "a rule file begins with: version: 3\n" + helpNoRules
+	const help = "begin the rule file with: version: 3\n" + helpNoRules
 	text, _ := textfile.Decode(data)
 	switch at := yamlfile.StartOf(l.Root); {
 	case !onlyDocumentMarks.MatchString(comment.ReplaceAllString(text, "")):

@@ -29,7 +29,7 @@ const (
 func (l *loader) readProbes(n *yaml.Node) {
 	list := yamlfile.Follow(n)
 	if list.Kind != yaml.SequenceNode {
-		l.Fail(l.At(n), "type", `write: - {name: health, http: "http://127.0.0.1:8080/health"}`, "probes is a list; this is %s", l.KindOf(list))
+		l.Fail(l.At(n), "type", `write: - {name: health, http: "http://127.0.0.1:8080/health"}`, "probes must be a list; this is %s", l.KindOf(list))
 		return
 	}
 	for _, item := range list.Content {
@@ -52,10 +52,10 @@ func (l *loader) readProbe(n *yaml.Node) {
 	if v := entries.Get("name"); v != nil {
 		p.Name = l.readSituationName(v)
 		if strings.ContainsAny(p.Name, "/()") {
-			l.Fail(l.At(v), "name", "", "the name of a probe has no / and no brackets")
+			l.Fail(l.At(v), "name", "", "the name of a probe may not contain / or brackets")
 		}
 	} else {
-		l.Fail(l.At(n), "missing", "write: name: health", "a probe has no name")
+		l.Fail(l.At(n), "missing", "write: name: health", "this probe has no name")
 	}
 	if slices.ContainsFunc(l.rules.Probes, func(o rule.Probe) bool { return o.Name == p.Name && p.Name != "" }) {
 		l.Fail(l.At(entries.Get("name")), "twice", "", "another probe is called %s already", p.Name)
@@ -64,7 +64,7 @@ func (l *loader) readProbe(n *yaml.Node) {
 	if v := entries.Get("every"); v != nil {
 		p.Every = l.Duration(v, "every")
 		if p.Every > 0 && p.Every < minProbeInterval {
-			l.Fail(l.At(v), "value", "write: every: 30s", "a probe runs at most once a second")
+			l.Fail(l.At(v), "value", "write: every: 30s", "a probe may run at most once a second")
 		}
 	}
 	if v := entries.Get("timeout"); v != nil {
@@ -84,7 +84,7 @@ func (l *loader) readProbeItems(entries yamlfile.Entries, p *rule.Probe) {
 	if v := entries.Get("items"); v != nil {
 		p.Items = l.OneOf(v, "items", []string{"once", "stream"})
 		if len(p.Command) == 0 {
-			l.Fail(l.At(entries.Key("items")), "unknown-key", "it belongs to command", "only a program prints items")
+			l.Fail(l.At(entries.Key("items")), "unknown-key", "it belongs to command", "only a probe with a command can have items")
 		}
 	}
 	var declared []string
@@ -94,7 +94,7 @@ func (l *loader) readProbeItems(entries yamlfile.Entries, p *rule.Probe) {
 		}
 		nodes := l.List(v, "attributes")
 		if len(nodes) > maxAttributes {
-			l.Fail(l.At(v), "too-long", "", "a probe has at most %d attributes", maxAttributes)
+			l.Fail(l.At(v), "too-long", "", "a probe may have at most %d attributes", maxAttributes)
 			nodes = nil
 		}
 		for _, n := range nodes {
@@ -103,10 +103,10 @@ func (l *loader) readProbeItems(entries yamlfile.Entries, p *rule.Probe) {
 			switch {
 			case !ok:
 			case !attributeName.MatchString(name):
-				l.Fail(l.At(n), "name", "write: attributes: [DEPTH, OWNER:text]", "%s is not the name of an attribute; it has capitals, digits and _", s)
+				l.Fail(l.At(n), "name", "write: attributes: [DEPTH, OWNER:text]", "%s is not a valid attribute name; use only capitals, digits and _", s)
 			case sample.ProbeTable.Lookup(name) != nil || slices.Contains(declared, name) || slices.Contains(declared, name+":text") ||
 				slices.Contains(formula.FunctionNames, name) || name == "HOST":
-				l.Fail(l.At(n), "twice", "", "%s has a meaning already", name)
+				l.Fail(l.At(n), "twice", "", "the name %s is already in use; choose another", name)
 			default:
 				declared = append(declared, s)
 			}
@@ -125,7 +125,7 @@ func (l *loader) readProbeTarget(n *yaml.Node, entries yamlfile.Entries, p *rule
 		isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 		switch {
 		case !isHTTP || u.Host == "":
-			l.Fail(l.At(v), "url", `write: http: "http://127.0.0.1:8080/health"`, "http is an http or https address")
+			l.Fail(l.At(v), "url", `write: http: "http://127.0.0.1:8080/health"`, "the key http must be an http or https address")
 		case u.User != nil:
 			l.Fail(l.At(v), "secret", "", "the address has a password in it; passwords do not belong in this file")
 		default:
@@ -137,7 +137,7 @@ func (l *loader) readProbeTarget(n *yaml.Node, entries yamlfile.Entries, p *rule
 		p.TCP, _ = l.Scalar(v, "tcp", "")
 		host, port, err := net.SplitHostPort(p.TCP)
 		if _, portErr := strconv.ParseUint(port, 10, 16); err != nil || host == "" || portErr != nil {
-			l.Fail(l.At(v), "value", `write: tcp: "127.0.0.1:8080"`, "tcp is a host and a port")
+			l.Fail(l.At(v), "value", `write: tcp: "127.0.0.1:8080"`, "tcp must be a host and a port")
 		}
 	}
 	if v := entries.Get("command"); v != nil {
@@ -145,7 +145,7 @@ func (l *loader) readProbeTarget(n *yaml.Node, entries yamlfile.Entries, p *rule
 		p.Command = l.readProgram(v, "command")
 		for i, arg := range p.Command {
 			if formula.HasPlaceholders(sample.QueueTable, arg) {
-				l.Fail(l.At(yamlfile.Follow(v).Content[i]), "value", "", "names are not replaced in the command of a probe, because it belongs to no item")
+				l.Fail(l.At(yamlfile.Follow(v).Content[i]), "value", "", "${...} cannot be used in the command of a probe, because a probe does not run for one object")
 			}
 		}
 	}

@@ -25,12 +25,12 @@ func TestProbes_Mistakes(t *testing.T) {
 	for old, replacement := range map[string][2]string{
 		`PROBE("health")`:                     {`PROBE("helth")`, "no probe is called helth; did you mean health?"},
 		`HOST.CPU`:                            {`HOST.cpu`, "write: HOST.CPU > 90"},
-		`HOST.DISK`:                           {`HOST.SWAP`, "the host has HOST.CPU, HOST.MEMORY, HOST.DISK"},
+		`HOST.DISK`:                           {`HOST.SWAP`, "unknown host attribute; use one of HOST.CPU, HOST.MEMORY, HOST.DISK"},
 		`PROCESSES("orders*")`:                {`PROCESSES(orders)`, "PROCESSES needs one pattern of program names, in quotes"},
-		`tcp: "127.0.0.1:8080"`:               {`tcp: 8080`, "tcp is a host and a port"},
+		`tcp: "127.0.0.1:8080"`:               {`tcp: 8080`, "tcp must be a host and a port"},
 		`name: port`:                          {`name: health`, "another probe is called health already"},
-		`every: 10s`:                          {`every: 10ms`, "a probe runs at most once a second"},
-		`"a b"`:                               {`"${QUEUE}"`, "names are not replaced in the command of a probe"},
+		`every: 10s`:                          {`every: 10ms`, "a probe may run at most once a second"},
+		`"a b"`:                               {`"${QUEUE}"`, "cannot be used in the command of a probe"},
 		`{name: port, tcp: "127.0.0.1:8080"}`: {`{name: port}`, "a probe needs one of http, tcp and command; this one has 0 of them"},
 		`http://127.0.0.1:8080/health`:        {`http://u:p@127.0.0.1/`, "passwords do not belong in this file"},
 	} {
@@ -62,13 +62,13 @@ func TestOtherGroups_Mistakes(t *testing.T) {
 	for _, c := range []struct{ old, replacement, want string }{
 		{"probe: health}", "probe: helth}", "no probe is called helth; did you mean health?"},
 		{"probe: health}", "probe: health, item: x}", "the probe health prints no items"},
-		{"{host: \"*\"}", "{host: \"*\", item: x}", "item has no effect beside host"},
+		{"{host: \"*\"}", "{host: \"*\", item: x}", "item has no effect with host"},
 		{"[orders, ", "[order reader, ", `"order reader" is not a name here`},
 		{"DEPTH > 0", "DEPT > 0", "DEPT is not an attribute of a probe; did you mean DEPTH?"},
 		{`OWNER != "test"`, "OWNER > 5", "OWNER"},
-		{"attributes: [IPPROCS,", "attributes: [TIME,", "TIME has a meaning already"},
+		{"athe name ttributes: [IPPROCS,", "attributes: [TIME,", "TIME is already in use; choose another"},
 		{"attributes: [IPPROCS,", "attributes: [readers,", "readers is not the name of an attribute"},
-		{`tcp: "127.0.0.1:8080"`, `tcp: "127.0.0.1:8080", items: once`, "only a program prints items"},
+		{`tcp: "127.0.0.1:8080"`, `tcp: "127.0.0.1:8080", items: once`, "only a probe with a command can have items"},
 		{"actions: [{event: \"${PROCESS} is dead\"}]", "actions: [{put: DISABLED}]", "put acts on a queue; this situation watches a process"},
 		{"${OWNER}", "${OWNR}", "${OWNR} is not an attribute of a probe; did you mean ${OWNER}?"},
 	} {

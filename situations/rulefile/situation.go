@@ -109,7 +109,7 @@ func (l *loader) readNameAndEnabled(n *yaml.Node, s *parsedSituation, entries ya
 		s.Name = l.readSituationName(name)
 		s.nameNode = name
 	} else {
-		l.Fail(yamlfile.StartOf(n), "missing", "write: name: MQQueueDisable", "a situation has no name")
+		l.Fail(yamlfile.StartOf(n), "missing", "write: name: MQQueueDisable", "this situation has no name")
 	}
 	if e := entries.Get("enabled"); e != nil {
 		s.Enabled = l.Boolean(e, "enabled")
@@ -185,12 +185,12 @@ func (l *loader) readSituationName(n *yaml.Node) string {
 		return ""
 	}
 	if len(s) > maxSituationName || s == "" {
-		l.Fail(l.At(n), "name", "", "a situation's name has 1 to %d characters", maxSituationName)
+		l.Fail(l.At(n), "name", "", "a situation's name must have 1 to %d characters", maxSituationName)
 		return ""
 	}
 	for i, r := range []rune(s) {
 		if r <= ' ' || r == 0x7f || strings.ContainsRune("\"'`\\:", r) || r == utf8.RuneError {
-			l.Fail(l.Stretch(yamlfile.Follow(n), i, i+1), "name", "", "a situation's name has no blanks, quotes, colons or backslashes")
+			l.Fail(l.Stretch(yamlfile.Follow(n), i, i+1), "name", "", "a situation's name may not contain blanks, quotes, colons or backslashes")
 			return ""
 		}
 	}

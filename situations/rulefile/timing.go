@@ -86,7 +86,7 @@ func (l *loader) readSample(n *yaml.Node) (rule.Schedule, bool) {
 	entries := l.Mapping(n, placeSample, "")
 	every := entries.Get("every")
 	if every == nil {
-		l.Fail(l.At(n), "missing", "write: sample: {every: 5m, on_change: true}", "sample has no every")
+		l.Fail(l.At(n), "missing", "write: sample: {every: 5m, on_change: true}", `sample needs the key "every"`)
 		return rule.Schedule{}, false
 	}
 	s, ok := l.readSampleText(every, "every")
@@ -123,7 +123,7 @@ func (l *loader) readActAgain(n *yaml.Node) rule.ActAgain {
 		if a := entries.Get("after"); a != nil {
 			return rule.ActAgain{After: l.Duration(a, "after")}
 		}
-		l.Fail(l.At(n), "missing", "write: act_again: {after: 30m}", "act_again has no after")
+		l.Fail(l.At(n), "missing", "write: act_again: {after: 30m}", `act_again needs the key "after"`)
 		return rule.ActAgain{}
 	}
 	return rule.ActAgain{EverySample: l.OneOf(n, "act_again", []string{"after_false", "every_sample"}) == "every_sample"}
@@ -154,7 +154,7 @@ func parsePersistence(s string) (rule.Persistence, *yamlfile.Mistake) {
 	if m := samplesPattern.FindStringSubmatch(s); m != nil {
 		n, err := strconv.Atoi(m[1])
 		if err != nil || n < 1 || n > maxSamples {
-			return rule.Persistence{}, &yamlfile.Mistake{Message: fmt.Sprintf("%s: a number of samples is 1 to %d", s, maxSamples)}
+			return rule.Persistence{}, &yamlfile.Mistake{Message: fmt.Sprintf("%s: the number of samples must be from 1 to %d", s, maxSamples)}
 		}
 		return rule.Persistence{Samples: n}, nil
 	}
@@ -195,9 +195,9 @@ func parseSample(s string, loc *time.Location) (rule.Schedule, *yamlfile.Mistake
 func cronHelp(err error, example string) string {
 	switch {
 	case errors.Is(err, rule.ErrMonthEnd):
-		return `use the start of the next month, "0 0 1 * *"; or list the dates, such as "2027-01-31, 2027-02-28", in maintenance, or in during beside a daily cron line`
+		return `use the start of the next month, "0 0 1 * *"; or list the dates, such as "2027-01-31, 2027-02-28", under "maintenance", or under "during" with a daily cron line`
 	case errors.Is(err, rule.ErrNthWeekday):
-		return `name seven days and one weekday: "0 22 8-14 * FRI" is the second Friday; a line cannot name the last one`
+		return `name seven days and one weekday: "0 22 8-14 * FRI" is the second Friday; a cron line cannot name the last Friday of a month`
 	}
 	return example
 }

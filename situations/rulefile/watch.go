@@ -28,7 +28,7 @@ func (l *loader) readWatch(n *yaml.Node) rule.Watch {
 		groupKeys = append(groupKeys, string(g))
 		if len(groupKeys) > 1 {
 			l.Fail(l.At(entries.Key(string(g))), "two-groups", "write a situation for each",
-				"a situation watches one kind of item; this one watches %s and %s", groupKeys[0], groupKeys[1])
+				"a situation may watch only one kind of object; this one watches %s and %s", groupKeys[0], groupKeys[1])
 			break
 		}
 		w.Group = g
@@ -46,18 +46,18 @@ func (l *loader) readWatch(n *yaml.Node) rule.Watch {
 		l.Fail(l.At(n), "missing", `write: queue: "*"`, "watch names no queue")
 	}
 	if entries.Key("item") != nil && w.Group != sample.GroupProbe {
-		l.Fail(l.At(entries.Key("item")), "unknown-key", "it belongs to probe", "item has no effect beside %s", w.Group)
+		l.Fail(l.At(entries.Key("item")), "unknown-key", "it belongs to probe", "the key item has no effect with %s", w.Group)
 	}
 	if entries.Key("type") != nil && w.Group != sample.GroupQueue {
 		help := "it belongs to queue"
 		if value := entries.Get("type"); value != nil && w.Group == sample.GroupChannel {
 			help = channelTypeHelp(yamlfile.Follow(value).Value)
 		}
-		l.Fail(l.At(entries.Key("type")), "unknown-key", help, "type has no effect beside %s", w.Group)
+		l.Fail(l.At(entries.Key("type")), "unknown-key", help, "the key type has no effect with %s", w.Group)
 	}
 	if c := entries.Get("cluster"); c != nil {
 		if w.Group != sample.GroupQueue && w.Group != sample.GroupChannel && w.Group != sample.GroupQMgr {
-			l.Fail(l.At(entries.Key("cluster")), "unknown-key", "use it only with queue, channel or qmgr", "%s is in no cluster", sample.Noun(w.Group))
+			l.Fail(l.At(entries.Key("cluster")), "unknown-key", "use it only with queue, channel or qmgr", "%s cannot belong to a cluster", sample.Noun(w.Group))
 		}
 		w.Cluster = l.readNames(c, "cluster", false)
 	}
@@ -83,7 +83,7 @@ func (l *loader) readNames(n *yaml.Node, key string, allowAll bool) rule.Names {
 		}
 		if allowAll && s == "all" {
 			if len(nodes) > 1 {
-				l.Fail(l.At(item), "value", "", "all cannot be combined with names")
+				l.Fail(l.At(item), "value", "", `"all" cannot be combined with names`)
 			}
 			return rule.NewNames()
 		}
@@ -112,7 +112,7 @@ func (l *loader) checkMQName(item *yaml.Node, s string, fromList bool) bool {
 		if !fromList {
 			at = l.invalidCharPosition(item, s)
 		}
-		l.Fail(at, "name", "a name has letters, digits and . / _ %; a pattern also * and ?", "%q is not a valid MQ name", s)
+		l.Fail(at, "name", "a name may have letters, digits and . / _ %; a pattern may also have * and ?", "%q is not a valid MQ name", s)
 	case len(bare) > maxMQName:
 		l.Fail(l.At(item), "name", "", "%s has %d characters; an MQ name has at most %d", s, len(bare), maxMQName)
 	default:
@@ -141,7 +141,7 @@ func (l *loader) readNonMQWatch(g sample.Group, v *yaml.Node, entries yamlfile.E
 	if g == sample.GroupProcess { // each entry is one item, even if it is a pattern
 		for _, name := range list {
 			if strings.HasPrefix(name, "!") {
-				l.Fail(l.At(v), "name", "", "watch: {process: ...} has no exclusions; each entry is one item, even %s", name)
+				l.Fail(l.At(v), "name", "", "watch: {process: ...} does not support exclusions such as %s, because each entry is one object", name)
 			}
 		}
 		return rule.LiteralNames(list...)

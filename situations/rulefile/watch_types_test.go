@@ -96,7 +96,7 @@ func TestWatch_QueueTypes_Problems(t *testing.T) {
 		watch, formula, want string
 	}{
 		{"queue: A, type: remot", "CURDEPTH > 0", "did you mean remote?"},
-		{"channel: A, type: remote", "MSGS > 0", "no effect beside channel"},
+		{"channel: A, type: remote", "MSGS > 0", "no effect with channel"},
 		{`queue: "*", type: remote`, "CURDEPTH > 0", "a remote queue has no CURDEPTH"},
 		{`queue: "*"`, `USAGE == "XMITQ" and CHANGE(CURDEPTH) * 2 > 0, actions: [event: x]`, "type: transmission"},
 		{`queue: "*"`, `USAGE == "XMITQ" and CURDEPTH > 0`, ""},

@@ -29,7 +29,7 @@ const noChanges = "\x00\x00"
 // Errors in the first line of a file.
 var (
 	errForeign = errors.New("not a sample log of situationd")
-	errVersion = errors.New("another version of the format")
+	errVersion = errors.New("unsupported format version")
 )
 
 // head is the JSON in the first line of a file, after magic and version.
@@ -46,7 +46,7 @@ func headOf(qmgr string) ([]byte, error) {
 	h.Columns[kindNames[kindQueue]] = withPeerColumns(h.Columns[kindNames[kindQueue]])
 	text, err := json.Marshal(h)
 	if err != nil {
-		return nil, fmt.Errorf("write the head of a sample log: %w", err)
+		return nil, fmt.Errorf("write the header of a sample log: %w", err)
 	}
 	return fmt.Appendf(nil, "%s%d %s\n", magic, Version, text), nil
 }
@@ -291,7 +291,7 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 		out.Changed = d.lists[0].changed
 	}
 	if r.err == nil && len(r.data) > 0 {
-		r.fail("something follows its last row")
+		r.fail("there is extra data after its last row")
 	}
 	if r.err != nil {
 		return nil, fmt.Errorf("read the sample of %s: %w", obs.At.Format(time.RFC3339), r.err)

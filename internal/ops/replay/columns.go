@@ -175,7 +175,7 @@ func (e *editor) difference(dst []byte, kind int, after *editor, loads *loadChan
 func (e *editor) apply(r *reader, kind int, queue *sample.Attributes, instances []sample.Instance, layouts []layout) {
 	set := r.uvarint()
 	if kind == kindOther || set>>len(layouts[kind].places) != 0 {
-		r.fail("a column that the file does not have")
+		r.fail("a sample refers to an unknown column")
 		return
 	}
 	l, row := &layouts[kind], reflect.ValueOf(queue)

@@ -164,7 +164,7 @@ func (l *Log) take(s *situations.Sampled) {
 	if err == nil {
 		l.written.Add(1)
 		if !l.failing.IsZero() {
-			l.opt.Logger.Info("the sample log is written again", "folder", l.opt.Dir)
+			l.opt.Logger.Info("the sample log can be written again", "folder", l.opt.Dir)
 			l.failing, l.lost = time.Time{}, l.dropped.Load()
 		}
 		return
@@ -239,7 +239,7 @@ func (l *Log) finish() {
 		return
 	}
 	if err := l.file.close(); err != nil {
-		l.opt.Logger.Debug("cannot end a file of the sample log", "error", err)
+		l.opt.Logger.Debug("cannot close a file of the sample log", "error", err)
 	}
 	l.closed = append(l.closed, closedFile{l.file.path, l.file.size.n, time.Now()})
 	l.file = nil

@@ -47,7 +47,7 @@ func changeState(p *sample.PeerReport, change int64) {
 // changeStates applies the value of peerStatesColumn.
 func changeStates(r *reader, instances []sample.Instance, changes int64) {
 	if changes>>(stateBits*min(len(instances), stateInstances)) != 0 {
-		r.fail("a change of an instance that was not there")
+		r.fail("a sample changes an unknown instance")
 		return
 	}
 	for i := 0; changes != 0; i, changes = i+1, changes>>stateBits {
@@ -130,7 +130,7 @@ func (c *loadChanges) compare(before, now []sample.Instance) bool {
 // addLoad applies the value of one peer column.
 func addLoad(r *reader, instances []sample.Instance, i int, difference int64) {
 	if i >= len(instances) {
-		r.fail("a change of an instance that was not there")
+		r.fail("a sample changes an unknown instance")
 		return
 	}
 	setLoad(&instances[i].Peer, loadOf(&instances[i].Peer)+int(difference))

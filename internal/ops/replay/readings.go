@@ -35,7 +35,7 @@ func (d *Decoder) applyReadings(r *reader, readings []reading) {
 	for _, read := range readings {
 		isValid := min(read.List, read.First, read.Count) >= 0 && read.List < len(d.lists)
 		if !isValid || read.Count > len(d.lists[read.List].rows)-read.First {
-			r.fail("a reading of rows that are not there")
+			r.fail("a sample refers to unknown rows")
 			return
 		}
 		l := &d.lists[read.List]

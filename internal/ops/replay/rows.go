@@ -201,7 +201,7 @@ func (l *rowList) read(r *reader, d *Decoder, seconds int) {
 	for count >>= 1; count > 0 && r.err == nil; count-- {
 		op := r.uvarint()
 		if op>>opBits >= uint64(len(l.rows))-i {
-			r.fail("a change of a row that was not there")
+			r.fail("a sample changes an unknown row")
 			return
 		}
 		i += op >> opBits
@@ -219,12 +219,12 @@ func (l *rowList) change(r *reader, d *Decoder, i int, op uint64) {
 		l.rows[i], l.aging[i] = r.row(d)
 		l.fresh[i] = true
 		if l.rows[i].Queue != name {
-			r.fail("a row with another name")
+			r.fail("a row has the wrong name")
 		}
 	case opNumbers:
 		l.numbers(r, d, i)
 	default:
-		r.fail("a row that comes or goes unannounced")
+		r.fail("a row is added or removed without a marker")
 	}
 }
 
@@ -234,7 +234,7 @@ func (l *rowList) rebuild(r *reader, d *Decoder, count uint64) {
 	*l = rowList{rows: make([]sample.Row, 0, len(before.rows)+1)}
 	keep := func(n uint64) {
 		if n > uint64(len(before.rows))-i {
-			r.fail("rows that were not there")
+			r.fail("a sample refers to unknown rows")
 			return
 		}
 		l.rows = append(l.rows, before.rows[i:i+n]...)
@@ -256,7 +256,7 @@ func (l *rowList) rebuild(r *reader, d *Decoder, count uint64) {
 		case opDrop:
 			i++
 			if i > uint64(len(before.rows)) {
-				r.fail("the end of a row that was not there")
+				r.fail("a sample removes an unknown row")
 				return
 			}
 		default:

@@ -43,7 +43,7 @@ func checkAttributes(rules *rule.Set, cfg *config.Config) (out []yamlfile.Proble
 	q := &cfg.QueueManager
 	for _, u := range rules.Unmeasured(q.Name, string(q.Connect), nil) {
 		found, _ := rules.Known(u.Situation)
-		p := warning(found[0], "connection", "use another attribute, or run the rule elsewhere with distribution; list the attributes: situationd attributes",
+		p := warning(found[0], "connection", "use another attribute, or exclude this queue manager with the key distribution; list the attributes: situationd attributes",
 			"situation "+u.Situation+" needs "+u.Attribute+", which connect: "+string(q.Connect)+" does not provide")
 		if found[0].IsStuckOn(string(q.Connect)) {
 			p.Severity, p.IsFlaw, p.Rule = yamlfile.SeverityError, true, u.Situation
@@ -93,7 +93,7 @@ func checkStops(rules *rule.Set, cfg *config.Config) []yamlfile.Problem {
 		}
 		help, why := []string{"write in the configuration file: connections: {stop: true}", restartHelp}, "which the configuration file has to allow"
 		if !cfg.QueueManager.Features().RulesStopConnections {
-			help, why = []string{"to end a connection by hand, run: situationd stop-connection QUEUE"}, "which is not allowed on IBM MQ: the application may have committed elsewhere"
+			help, why = []string{"to end a connection by hand, run: situationd stop-connection QUEUE"}, "which is not allowed on IBM MQ: the application may already have committed its work in another system, such as a database"
 			if key == "max_job" {
 				help = []string{"leave out max_job; to_idle still moves the messages that wait behind the reader"}
 			}

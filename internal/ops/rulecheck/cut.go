@@ -52,7 +52,7 @@ func (v Version) MayBeCutOff() []yamlfile.Problem {
 func cutProblem(f yamlfile.File, severity yamlfile.Severity) yamlfile.Problem {
 	return yamlfile.Problem{
 		File: f.Name, Line: 1 + strings.Count(plainText(f.Data), "\n"), Column: 1, Length: 1, Code: "cut", Severity: severity,
-		Message: "the file ends before its first rule, and may be cut off; save it again, or for no rules write situations: []",
+		Message: "the file ends before its first rule, and may be cut off; save it again, or, if you want no rules, write situations: []",
 	}
 }
 

@@ -130,7 +130,7 @@ func FilesUnder(cfg *config.Config, data string) ([]string, error) {
 func parseStored(name string, text []byte) ([]setup.Rule, error) {
 	rules, err := setup.Parse(text)
 	if err != nil {
-		return nil, fmt.Errorf("%s may have only rules that situationd protect writes: %w", name, err)
+		return nil, fmt.Errorf("%s may contain only rules written by situationd protect: %w", name, err)
 	}
 	return rules, nil
 }

@@ -83,7 +83,7 @@ func load(kind, name string, text []byte, read func(string) ([]byte, error)) []y
 }
 
 // unresolvedName matches messages about a name that another part of the files does not define.
-var unresolvedName = regexp.MustCompile("^no (situation|probe) is called |is not one of the test's items$|^there is still a situation called ")
+var unresolvedName = regexp.MustCompile("^no (situation|probe) is called |is not one of the test's items$|but a situation of that name still exists$")
 
 // agree compares a schema with its loader. The schema must accept every file that the loader accepts, and reject
 // every file that the loader rejects for its structure.

@@ -33,7 +33,7 @@ func CheckName(name string) *Problem {
 	if IsName(name) && !strings.HasPrefix(name, "__") {
 		return nil
 	}
-	return &Problem{fmt.Sprintf("%.80q is not a label's name", name), "a label has letters, digits and _, and does not begin with a digit or __"}
+	return &Problem{fmt.Sprintf("%.80q is not a valid label name", name), "use only letters, digits and _, and do not begin with a digit or __"}
 }
 
 // Reserved lists the labels that identify an alert. The daemon sets them, or Prometheus does for its alerts.
@@ -70,5 +70,5 @@ func CheckCount(n int) *Problem {
 	if n <= MaxLabels {
 		return nil
 	}
-	return &Problem{fmt.Sprintf("there are %d labels, and at most %d are allowed", n, MaxLabels), "keep those by which Alertmanager routes"}
+	return &Problem{fmt.Sprintf("there are %d labels, and at most %d are allowed", n, MaxLabels), "keep only the labels that Alertmanager needs for routing"}
 }

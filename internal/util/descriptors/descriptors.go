@@ -49,7 +49,7 @@ func (c Class) Check(socket syscall.RawConn) error {
 		return err
 	}
 	if limit := limit(); number >= c.ceiling(limit) {
-		return fmt.Errorf("the server may open only %d files, and keeps the last for its store and channels; raise that limit, with LimitNOFILE or ulimit -n", limit)
+		return fmt.Errorf("the server may open only %d files, and reserves the remaining ones for its store and channels; raise that limit, with LimitNOFILE or ulimit -n", limit)
 	}
 	return nil
 }

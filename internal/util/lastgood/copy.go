@@ -109,7 +109,7 @@ func CheckCut(name string, data, good []byte) []yamlfile.Problem {
 		return nil
 	}
 	return []yamlfile.Problem{problemAt(name, 1+bytes.Count(content, []byte("\n")), "cut",
-		"the file is cut off in this line", "copy the file again; if it is complete, add a line with a comment")}
+		"the file is cut off in this line", "copy the file again; if it is complete, add a comment line at its end")}
 }
 
 func problemAt(name string, line int, code, message, help string) yamlfile.Problem {

@@ -18,7 +18,7 @@ func (d *Document) checkAliases() bool {
 		total += bytesPerNode + len(n.Value) + sizes[n.Alias]
 		if total > maxExpandedBytes {
 			d.Abort(d.At(n), "repeat less: use patterns, or one entry for all that are treated alike",
-				"with its aliases written out, the file has more than %d MiB", maxExpandedBytes>>20)
+				"with its YAML aliases expanded, the file has more than %d MiB", maxExpandedBytes>>20)
 			return false
 		}
 		for _, sub := range n.Content {

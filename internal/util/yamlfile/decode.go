@@ -134,7 +134,7 @@ func (d *Document) reportParserError(err error) {
 		for line > 1 && !strings.HasPrefix(d.line(line), "---") {
 			line--
 		}
-		d.Fail(Place{line, 1, utf8.RuneCountInString(d.line(line))}, "yaml", "put the second one into a file of its own", "a file holds one document; --- begins another")
+		d.Fail(Place{line, 1, utf8.RuneCountInString(d.line(line))}, "yaml", "put the second document into a file of its own", "a file may contain only one YAML document, but --- begins a second")
 		return
 	}
 	if d.reportItemBelowEmptyList() {
@@ -238,7 +238,7 @@ func (d *Document) Mapping(n *yaml.Node, section, help string) Entries {
 	}
 	n = Follow(n)
 	if n.Kind != yaml.MappingNode {
-		d.Fail(d.At(n), "type", help, "%s is a map of keys and values; this is %s", section, d.KindOf(n))
+		d.Fail(d.At(n), "type", help, "%s must be a map of keys and values; this is %s", section, d.KindOf(n))
 		return nil
 	}
 	es := Entries{}
@@ -248,7 +248,7 @@ func (d *Document) Mapping(n *yaml.Node, section, help string) Entries {
 			break // no valid map has this many keys
 		}
 		if k.Kind != yaml.ScalarNode {
-			d.Fail(d.At(k), "yaml", "", "a key is a plain word")
+			d.Fail(d.At(k), "yaml", "", "a key must be a plain word")
 			continue
 		}
 		if earlier := es.Key(k.Value); earlier != nil {
@@ -268,7 +268,7 @@ func (d *Document) checkKey(k, v *yaml.Node, section string) bool {
 	for _, key := range known {
 		if key.Name == k.Value {
 			if key.Later {
-				d.Fail(d.At(k), "not-in-this-version", "", "%s comes with a later release", k.Value)
+				d.Fail(d.At(k), "not-in-this-version", "", "%s is not supported in this release", k.Value)
 			}
 			return !key.Later
 		}
@@ -277,11 +277,11 @@ func (d *Document) checkKey(k, v *yaml.Node, section string) bool {
 		}
 	}
 	if name, _, ok := strings.Cut(k.Value, ":"); ok && slices.Contains(names, name) {
-		d.Fail(d.At(k), "yaml", "write: "+name+": "+k.Value[len(name)+1:], "a space is missing after the colon behind %s", name)
+		d.Fail(d.At(k), "yaml", "write: "+name+": "+k.Value[len(name)+1:], "a space is missing after the colon that follows %s", name)
 		return false
 	}
 	if file := k.Value + "_file"; slices.Contains(names, file) { // a secret, or a certificate
-		d.Fail(d.At(k), "unknown-key", "write "+file+" with the path of a file that has it", "%s has no key %s", section, k.Value)
+		d.Fail(d.At(k), "unknown-key", "write "+file+" with the path of a file that contains the value", "%s has no key %s", section, k.Value)
 		return false
 	}
 	if similar := Nearest(k.Value, names); similar != "" {
@@ -324,7 +324,7 @@ func (d *Document) Scalar(n *yaml.Node, name, help string) (string, bool) {
 		d.Fail(d.At(n), "missing", help, "%s has no value", name)
 		return "", false
 	}
-	d.Fail(d.At(n), "type", help, "%s is a single value; this is %s", name, d.KindOf(m))
+	d.Fail(d.At(n), "type", help, "%s must be a single value; this is %s", name, d.KindOf(m))
 	return "", false
 }
 
@@ -347,7 +347,7 @@ func (d *Document) Boolean(n *yaml.Node, name string) bool {
 	case "no", "off", "n", "0":
 		help = "write: " + name + ": false"
 	}
-	d.Fail(d.At(n), "value", help, "%s is true or false, not %s", name, s)
+	d.Fail(d.At(n), "value", help, "%s must be true or false, not %s", name, s)
 	return false
 }
 
@@ -388,7 +388,7 @@ func (d *Document) Duration(n *yaml.Node, name string) (out time.Duration) {
 	}
 	v, mistake := ParseDuration(s)
 	if mistake == nil && v == 0 {
-		mistake = &Mistake{s + " is no time at all", ""}
+		mistake = &Mistake{s + " is too short; the duration must be above 0", ""}
 	}
 	if mistake != nil {
 		d.Fail(d.At(n), "duration", mistake.Help, "%s", mistake.Message)
@@ -411,7 +411,7 @@ func (d *Document) List(n *yaml.Node, name string) []*yaml.Node {
 	case m.Kind == yaml.ScalarNode:
 		d.Fail(d.At(n), "missing", "", "%s has no value", name)
 	default:
-		d.Fail(d.At(n), "type", "", "%s is a list; this is %s", name, d.KindOf(m))
+		d.Fail(d.At(n), "type", "", "%s must be a list; this is %s", name, d.KindOf(m))
 	}
 	return nil
 }

@@ -85,7 +85,7 @@ func (l *indentTracker) report(stack []indentLevel, current indentLevel, at Plac
 		at = Place{misplaced.line, misplaced.column + 1, len([]rune(misplaced.description))}
 	}
 	l.mistake = &finding{at, "yaml",
-		fmt.Sprintf("%s begins in column %d, but %s on line %d, beside which it belongs, in column %d", misplaced.description, misplaced.column+1, strings.Replace(reference.description, thisEntry, "the ", 1), reference.line, reference.column+1),
+		fmt.Sprintf("%s begins in column %d, but %s on line %d begins in column %d; the two must line up", misplaced.description, misplaced.column+1, strings.Replace(reference.description, thisEntry, "the ", 1), reference.line, reference.column+1),
 		"indent this line by " + spaces(reference.column)}
 }
 

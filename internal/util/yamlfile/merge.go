@@ -62,7 +62,7 @@ func (m *merger) merge(n *yaml.Node, at int) bool {
 		m.copied += len(source.Content) / 2
 		switch {
 		case source.Kind != yaml.MappingNode:
-			m.Fail(m.At(written), "type", help, "<< merges a map; this is %s", m.KindOf(source))
+			m.Fail(m.At(written), "type", help, "<< can merge only a map; this is %s", m.KindOf(source))
 			return false
 		case slices.Contains(m.unfinished, source):
 			m.Fail(m.At(written), "yaml", help, "a map cannot be merged into itself or into one of its parts")
@@ -90,7 +90,7 @@ func (m *merger) merge(n *yaml.Node, at int) bool {
 func (d *Document) Pairs(n *yaml.Node, name, help string) Entries {
 	m := Follow(n)
 	if m.Kind != yaml.MappingNode && m.Tag != "!!null" {
-		d.Fail(d.At(n), "type", help, "%s is a map; this is %s", name, d.KindOf(m))
+		d.Fail(d.At(n), "type", help, "%s must be a map; this is %s", name, d.KindOf(m))
 		return nil
 	}
 	var out Entries
@@ -99,7 +99,7 @@ func (d *Document) Pairs(n *yaml.Node, name, help string) Entries {
 		key := Follow(m.Content[i])
 		switch {
 		case key.Kind != yaml.ScalarNode:
-			d.Fail(d.At(key), "yaml", "", "a key is a plain word")
+			d.Fail(d.At(key), "yaml", "", "a key must be a plain word")
 		case lines[key.Value] > 0:
 			d.Fail(d.At(key), "twice", "remove one of the two", "%s is set twice; the first is on line %d", key.Value, lines[key.Value])
 		default:

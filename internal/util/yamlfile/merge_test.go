@@ -19,8 +19,8 @@ func TestRead_ResolvesMerges(t *testing.T) {
 		"{<<: [*b, *a]}":       "y=2@2 z=2@2 x=1@1",
 		"{<<: {x: 4, x: 5}}":   "x=4@3 x=5@3", // the reader reports that
 		`{"<<": 1}`:            "<<=1@3",
-		"{<<: 1}":              "3:9: error: << merges a map; this is a single value [type]",
-		"{<<: [[*a]]}":         "3:10: error: << merges a map; this is a list [type]",
+		"{<<: 1}":              "3:9: error: << can merge only a map; this is a single value [type]",
+		"{<<: [[*a]]}":         "3:10: error: << can merge only a map; this is a list [type]",
 		"{<<: *a, <<: *b}":     "3:13: error: << is set twice; the first is on line 3 [twice]",
 		"&c {<<: *c}":          "3:12: error: a map cannot be merged into itself or into one of its parts [yaml]",
 		"&c {x: [{<<: [*c]}]}": "3:18: error: a map cannot be merged into itself or into one of its parts [yaml]",
@@ -54,7 +54,7 @@ func TestRead_RefusesMergeBombs(t *testing.T) {
 		fmt.Fprintf(&nested, "  k%d: 1\n", i)
 	}
 	nested.WriteString(strings.Repeat("- {<<: {<<: {<<: {<<: *a}}}}\n", 200))
-	for text, want := range map[string]string{doubling.String(): "aliases written out", nested.String(): "copy more than"} {
+	for text, want := range map[string]string{doubling.String(): "aliases expanded", nested.String(): "copy more than"} {
 		if _, failed := read(t, text); !strings.Contains(failed, want) {
 			t.Errorf("got %q, want %q", failed, want)
 		}

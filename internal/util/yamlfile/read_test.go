@@ -87,14 +87,14 @@ func TestRead_EncodingsAndLineEndings(t *testing.T) {
 func TestRead_WrongIndentation_ReportsThePosition(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"a: 1\n b: 2\n":                         "2:2: error: b begins in column 2, but a on line 1, beside which it belongs, in column 1 [yaml]",
-		" a: 1\nb: 2\n":                         "1:2: error: a begins in column 2, but b on line 2, beside which it belongs, in column 1 [yaml]",
-		"a:\n  - b: 1\n - c: 1\n":               "3:2: error: this item begins in column 2, but the item on line 2, beside which it belongs, in column 3 [yaml]",
-		"a:\n  - b: 1\n  c: 1\n":                "3:3: error: c begins in column 3, but b on line 2, beside which it belongs, in column 5 [yaml]",
-		"a:\n  b: 1\n   c: 1\n":                 "3:4: error: c begins in column 4, but b on line 2, beside which it belongs, in column 3 [yaml]",
-		"a:\n    b: {c: 1}\n   \"d\": 1\n":      "3:4: error: this key begins in column 4, but b on line 2, beside which it belongs, in column 5 [yaml]",
+		"a: 1\n b: 2\n":                         "2:2: error: b begins in column 2, but a on line 1 begins in column 1; the two must line up [yaml]",
+		" a: 1\nb: 2\n":                         "1:2: error: a begins in column 2, but b on line 2 begins in column 1; the two must line up [yaml]",
+		"a:\n  - b: 1\n - c: 1\n":               "3:2: error: this item begins in column 2, but the item on line 2 begins in column 3; the two must line up [yaml]",
+		"a:\n  - b: 1\n  c: 1\n":                "3:3: error: c begins in column 3, but b on line 2 begins in column 5; the two must line up [yaml]",
+		"a:\n  b: 1\n   c: 1\n":                 "3:4: error: c begins in column 4, but b on line 2 begins in column 3; the two must line up [yaml]",
+		"a:\n    b: {c: 1}\n   \"d\": 1\n":      "3:4: error: this key begins in column 4, but b on line 2 begins in column 5; the two must line up [yaml]",
 		"a: >\n    text\n  more\nb: 1\n":        "3:3: error: this line is neither a key with its value nor part of the text above [yaml]",
-		"a:\n  b: |\n    c: 1\n   d: 2\ne: 1\n": "4:4: error: d begins in column 4, but b on line 2, beside which it belongs, in column 3 [yaml]",
+		"a:\n  b: |\n    c: 1\n   d: 2\ne: 1\n": "4:4: error: d begins in column 4, but b on line 2 begins in column 3; the two must line up [yaml]",
 	} {
 		if _, got := read(t, text); got != want {
 			t.Errorf("%q:\n got %s\nwant %s", text, got, want)

@@ -171,7 +171,7 @@ func (s *yamlScanner) scanValue() {
 func (s *yamlScanner) reportIndicatorAsValue(r rune) {
 	at := s.placeAt(s.pos, len(s.runes))
 	if r == '-' {
-		s.reportPossible(at, "write the list in lines of its own, or in [ ]", "a list with - does not begin on the line of its key")
+		s.reportPossible(at, "write the list in lines of its own, or in [ ]", "a list with - may not begin on the same line as its key")
 		return
 	}
 	s.reportPossible(at, "write: "+s.withKey(Quote(strings.TrimSpace(string(s.runes[s.pos:])))), "a value cannot start with ? in YAML; put it in quotes")
@@ -412,9 +412,9 @@ func (s *yamlScanner) checkSpecialChars(raw string, from, to int) {
 		switch {
 		case len(s.openBrackets) == 0:
 		case strings.Contains(raw, "${"), strings.Contains(raw, "&{"):
-			s.reportDefinite(s.placeAt(from, to), help, "a brace inside [ ] or { } is read by YAML; put the text in quotes")
+			s.reportDefinite(s.placeAt(from, to), help, "a brace inside [ ] or { } has a special meaning in YAML; put the text in quotes")
 		case strings.Contains(raw, "?"):
-			s.reportDefinite(s.placeAt(from, to), help, "a ? inside [ ] or { } is read by YAML; put the text in quotes")
+			s.reportDefinite(s.placeAt(from, to), help, "a ? inside [ ] or { } has a special meaning in YAML; put the text in quotes")
 		}
 	}
 }
