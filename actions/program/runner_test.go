@@ -280,7 +280,7 @@ func TestExecAllowed(t *testing.T) {
 		{"everybody may write its folder", inShared, "its folder is world-writable"},
 		{"a folder", dir, "it is not a file"},
 		{"not there", filepath.Join(dir, "none.sh"), "no such file"},
-		{"relative", "./fix.sh", "whole path"},
+		{"relative", "./fix.sh", "absolute path"},
 		{"by name, not allowed", "true", "exec.allow"},
 		{"by name, not there", "no-such-program-anywhere", "not exist"},
 	}

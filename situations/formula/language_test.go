@@ -109,7 +109,7 @@ func TestLanguage_Refused(t *testing.T) {
 		`IPPROCS > 0 ? 1 : 2.5`:                                      "true or false",
 		`{A: 1}[QUEUE] ?? 5`:                                         "true or false",
 		`let t = {A: 1}; t[QUEUE]`:                                   "true or false",
-		`CURDEPTH > 1; IPPROCS == 0`:                                 "one condition",
+		`CURDEPTH > 1; IPPROCS == 0`:                                 "a single condition",
 		`percent(CURDEPTH, MAXDEPTH) in 80..90`:                      "whole numbers",
 		`any(1..CURDEPTH, # == 3)`:                                   "needs constants",
 		`any(1..999999999, # == 3)`:                                  "column 5: this list or text is too large",

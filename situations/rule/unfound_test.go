@@ -27,7 +27,7 @@ func TestUnfound(t *testing.T) {
 		{"{queue: ORDERS.IN}", ""},
 		{"{queue: 'ORD*'}", ""},
 		{"{queue: ORDER.IN}", "SHOP has no queue ORDER.IN; did you mean ORDERS.IN?"},
-		{"{queue: orders.in}", "SHOP has no queue orders.in, but ORDERS.IN; names are case-sensitive"},
+		{"{queue: orders.in}", "SHOP has no queue orders.in, but it has ORDERS.IN; names are case-sensitive"},
 		{"{queue: PAYMENTS}", "SHOP has no queue PAYMENTS"},
 		{"{queue: 'PAY*'}", "SHOP has no such queue"},
 		{"{queue: DCQ1, cluster: C9}", "DCQ1 is in the cluster C1, but the rule watches cluster C9"},
@@ -80,7 +80,7 @@ func TestSituation_WhyNot(t *testing.T) {
 	s := mustLoad(t, "version: 3\nsituations:\n  - {name: S, watch: {queue: 'DCQ*', cluster: C9}, severity: minor, formula: IPPROCS == 0}\n").Situations[0]
 	for item, want := range map[string]string{
 		"DCQ1":                                "DCQ1 is in the cluster C1, but the rule watches cluster C9",
-		"dcq1":                                "SHOP has no queue dcq1, but DCQ1; names are case-sensitive",
+		"dcq1":                                "SHOP has no queue dcq1, but it has DCQ1; names are case-sensitive",
 		"ORDERS.IN":                           `the rule watches only "DCQ*"`,
 		sample.ChannelItem("TO.QM1").String(): "the rule watches only queues",
 	} {

@@ -104,12 +104,12 @@ func TestSituation_Mistakes(t *testing.T) {
 	}
 	for rules, want := range map[string]string{
 		situation("A", `SITUATION("Bb")`) + situation("B", "CURDEPTH > 5"):             "no situation is called Bb; did you mean B?",
-		situation("A", `SITUATION("B")`) + situation("B", `not SITUATION("A")`):        "this formula leads back to its own situation: A asks for B asks for A",
-		situation("A", `SITUATION("A")`):                                               "A asks for A",
+		situation("A", `SITUATION("B")`) + situation("B", `not SITUATION("A")`):        "this formula leads back to its own situation: A refers to B refers to A",
+		situation("A", `SITUATION("A")`):                                               "A refers to A",
 		situation("A", `SITUATION(B)`):                                                 "SITUATION needs the name of one situation, in quotes",
 		situation("A", `SITUATION("B") > 0`) + situation("B", "CURDEPTH > 5"):          "a condition is compared with a number",
 		situation("A", `situation("B")`) + situation("B", "CURDEPTH > 5"):              "the function is spelled SITUATION",
-		situation("A", `SITUATION("B") and CURDEPTH`) + situation("B", "CURDEPTH > 5"): "and joins conditions",
+		situation("A", `SITUATION("B") and CURDEPTH`) + situation("B", "CURDEPTH > 5"): "needs a condition on each side",
 	} {
 		rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\nsituations:\n" + rules)})
 		if rs != nil || !strings.Contains(string(yamlfile.FormatText(problems)), want) {

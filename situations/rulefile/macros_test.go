@@ -57,7 +57,7 @@ func TestMacros_Mistakes(t *testing.T) {
 		{"[$critical, ", "[$critcal, ", "no list or macro above is called critcal; did you mean $critical?"},
 		{"idle: IPPROCS == 0 and", "idle: IPPROCS == 0 adn", "7:9: error: adn does not belong here"},
 		{"idle: IPPROCS", "critical: IPPROCS", "another list or macro is called critical already"},
-		{"  idle: IPPROCS ==", "  i-dle: IPPROCS ==", `"i-dle" is not a name here`},
+		{"  idle: IPPROCS ==", "  i-dle: IPPROCS ==", `"i-dle" is not a valid name`},
 		{"CURDEPTH in $depths", "CURDEPT > $depths", "12:54: error: CURDEPT is not"},
 		{"idle: IPPROCS == 0", "idle: IPPROC == 0", "16:14: error: IPPROC is not an attribute of a queue; did you mean IPPROCS?"},
 		{"formula: $idle", "formula: CURDEPTH > 5 and $idle and CURDEPT > 6", "16:41: error: CURDEPT is not an attribute"},

@@ -94,7 +94,7 @@ func cureFor(a account.Account, path string, bit os.FileMode) string {
 	case mode&own != 0:
 		return ""
 	case mode&groupBit == 0 || uid == a.UID:
-		return fmt.Sprintf("%s has the mode %o; give one of that user's groups access to it", path, mode)
+		return fmt.Sprintf("%s has the mode %o, so give one of that user's groups access to it", path, mode)
 	case gid == "0": // that group has far more rights
 		return "run the queue manager with one of that user's groups, and change the group of " + path + " to that group"
 	}
