@@ -118,7 +118,7 @@ func TestParse_IBMMQMistakes_AreReportedWithTheFix(t *testing.T) {
 		{"{name: QM2, repository: QM1}", "1:40: error: repository has no effect with connect: local, which learns of other instances by itself [connect]"},
 		{"{name: QM2, connect: runmqsc, repository: QM2}", "1:58: error: repository is the queue manager itself [name]"},
 		{"{name: QM2, connect: runmqsc}\nmqsc: {allow: [ALTER]}", "2:16: error: on IBM MQ an entry has a verb, a type and a name or pattern, not ALTER [mqsc]"},
-		{"{name: QM2, connect: runmqsc}\nobserve: maybe", "2:10: error: observe must be true or false, not maybe [unknown-value]"},
+		{"{name: QM2, connect: runmqsc}\nobserve: maybe", "2:10: error: observe is true or false, not maybe [unknown-value]"},
 	} {
 		_, problems := Parse(filepath.Join(dir, "d.yaml"), []byte("queue_manager: "+c.text+"\nrules: [rules.yaml]\n"))
 		if !yamlfile.HasErrors(problems) {

@@ -67,7 +67,7 @@ func TestOtherGroups_Mistakes(t *testing.T) {
 		{"DEPTH > 0", "DEPT > 0", "DEPT is not an attribute of a probe; did you mean DEPTH?"},
 		{`OWNER != "test"`, "OWNER > 5", "OWNER"},
 		{"attributes: [IPPROCS,", "attributes: [TIME,", "TIME is already in use; choose another"},
-		{"attributes: [IPPROCS,", "attributes: [readers,", "readers is not the name of an attribute"},
+		{"attributes: [IPPROCS,", "attributes: [readers,", "readers is not a valid attribute name"},
 		{`tcp: "127.0.0.1:8080"`, `tcp: "127.0.0.1:8080", items: once`, "only a probe with a command can have items"},
 		{"actions: [{event: \"${PROCESS} is dead\"}]", "actions: [{put: DISABLED}]", "put acts on a queue; this situation watches a process"},
 		{"${OWNER}", "${OWNR}", "${OWNR} is not an attribute of a probe; did you mean ${OWNER}?"},
