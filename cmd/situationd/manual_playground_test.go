@@ -176,7 +176,7 @@ func TestPlayground_RoughVisitor(t *testing.T) {
 		t.Errorf("a wrong order prints %q", out)
 	}
 	v.types("./reader kill QM2; ./reader freeze QM2; ./reader freeze QM3")
-	v.sees("cannot freeze the reader: it is dead", "alert MessagesLate (critical)", "pauses while 1000 requests are waiting")
+	v.sees("cannot freeze the reader: the reader is dead", "alert MessagesLate (critical)", "pauses while 1000 requests are waiting")
 	v.types("./reader restart QM2")
 	v.sees("sends 100 requests a second")
 	v.leaves(syscall.SIGTERM) // with one frozen and one restarted reader

@@ -89,9 +89,9 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().BoolVar(&o.Suspend, "suspend", false, "also test SUSPEND and RESUME QMGR, which affect other traffic")
 	cmd.Flags().IntVar(&o.Queues, "queues", 0, "also measure how long it takes to sample this many queues, such as 5000")
 	cmd.Flags().DurationVar(&o.Sample, "sample", 2*time.Second, "sampling interval of the tested daemon")
-	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
+	cmd.Flags().StringVar(&data, "data", "", "data directory (default: the configuration file's key data, else SITUATIOND_DATA, else the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
-	cmd.Flags().BoolVar(&o.IgnoreSpeed, "ignore-speed", false, "for tests on a busy machine: a duration above its limit fails no step")
+	cmd.Flags().BoolVar(&o.IgnoreSpeed, "ignore-speed", false, "for tests on a busy machine: a step that takes too long does not fail")
 	cmd.Flags().Lookup("ignore-speed").Hidden = true
 	return cmd
 }
@@ -101,7 +101,7 @@ func printAcceptReport(env *cmdutil.Env, report *accept.Report, path, format str
 	if format == "json" {
 		err = errors.Join(writeJSON(env.Stdout, report), err)
 	} else {
-		fmt.Fprintf(env.Stdout, "%s\nthe report is %s\n", report.Summary(), path)
+		fmt.Fprintf(env.Stdout, "%s\nthe report is in %s\n", report.Summary(), path)
 	}
 	if err != nil {
 		return cmdutil.Failedf("accept: %w", err)

@@ -160,7 +160,7 @@ func (c *daemonClient) recognize(ctx context.Context) error {
 	if response := (*estate.StatusError)(nil); errors.As(err, &response) {
 		reason = "it answers " + response.Text
 	}
-	return cmdutil.Unreachablef("%s is not the address of a daemon (http: {listen} in its file): %s", c.name, reason)
+	return cmdutil.Unreachablef("%s is not the address of a daemon (see http: {listen} in the daemon's configuration file): %s", c.name, reason)
 }
 
 // get requests path and decodes the JSON response into value.
@@ -201,7 +201,7 @@ func (c *daemonClient) ask(ctx context.Context, method, path string, request io.
 		response := &estate.StatusError{Code: answer.StatusCode, Text: problem.Error, UnknownKey: problem.UnknownKey}
 		switch answer.StatusCode {
 		case http.StatusUnauthorized:
-			return cmdutil.Refusedf("the daemon %s refuses: %w; name a user of its web configuration as basic_auth in a file for --http-config", c.name, response)
+			return cmdutil.Refusedf("the daemon %s refuses: %w; write a user of the daemon's web configuration under basic_auth in a file, and pass that file with --http-config", c.name, response)
 		case http.StatusForbidden, http.StatusConflict:
 			return cmdutil.Refusedf("the daemon %s refuses: %w", c.name, response)
 		case http.StatusServiceUnavailable:
@@ -289,7 +289,7 @@ func (c *daemonClient) unreachable(err error) error {
 		return cmdutil.Refusedf("the daemon %s: %w%s", c.name, err, groupHint(c.dir))
 	}
 	if _, missing := os.Stat(c.dir); c.named && errors.Is(missing, fs.ErrNotExist) {
-		err = fmt.Errorf("%w; it has no directory here, so run the command on its host, or use --url instead of --qmgr", err)
+		err = fmt.Errorf("%w; the daemon has no directory on this host, so run the command on its host, or use --url instead of --qmgr", err)
 	}
 	return cmdutil.Unreachablef("the daemon %s does not answer: %w", c.name, err)
 }
@@ -307,7 +307,7 @@ func groupHint(dir string) string {
 			return ""
 		}
 		group := account.GroupName(strconv.Itoa(int(owner.Gid)))
-		return "; members of the group " + group + " may: usermod -aG " + group + " " + person()
+		return "; members of the group " + group + " have access; join it with: usermod -aG " + group + " " + person()
 	}
 	return ""
 }

@@ -106,7 +106,7 @@ func (l *clusterLog) print(qmgr string, changes []clusterfile.Logged) error {
 	case l.since > newest:
 		note = "; --since is from another member's log, or from before a restore"
 	case l.since < compacted:
-		note = fmt.Sprintf("; up to %d it is a snapshot, with the last change of each object", compacted)
+		note = fmt.Sprintf("; up to number %d, it keeps only the last change of each object", compacted)
 	}
 	fmt.Fprintf(l.env.Stderr, "the log of %s ends at %d%s\n", qmgr, newest, note)
 	changes = slices.DeleteFunc(changes, func(c clusterfile.Logged) bool { return c.Seq <= l.since })

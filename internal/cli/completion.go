@@ -53,7 +53,7 @@ func newCompletionCommand(env *cmdutil.Env) *cobra.Command {
 			case "powershell":
 				return root.GenPowerShellCompletionWithDesc(env.Stdout)
 			default:
-				return cmdutil.Usagef("completion: no shell %q here; write bash, zsh, fish or powershell", args[0])
+				return cmdutil.Usagef("completion: the shell %q is not supported; write bash, zsh, fish or powershell", args[0])
 			}
 		},
 	}

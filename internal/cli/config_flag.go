@@ -113,7 +113,7 @@ type selection struct{ files, embedded []string }
 func (s *selection) complete(env *cmdutil.Env, verb, data, qmgr string) error {
 	if len(s.files)+len(s.embedded) > 0 {
 		if qmgr != "" {
-			return cmdutil.Usagef("%s: another argument names the queue manager; leave it out, or leave out --qmgr", verb)
+			return cmdutil.Usagef("%s: both --qmgr and another argument name the queue manager; use only one of them", verb)
 		}
 		return nil
 	}

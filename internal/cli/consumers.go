@@ -39,7 +39,7 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 		Args: cmdutil.Exactly(1),
 	}
 	data := cmdutil.DataFlag(cmd)
-	cmd.Flags().StringVar(&from, "from", "", "embedded queue manager to ask for the instances (default: the one on this host that knows most)")
+	cmd.Flags().StringVar(&from, "from", "", "embedded queue manager to ask for the instances (default: the one on this host that knows the most instances)")
 	cmd.Flags().StringVar(&qmgr, "qmgr", "", qmgrOfFileUsage)
 	cmd.Flags().StringArrayVar(&chosen.files, "config", nil, "connect as this configuration `file` describes; repeat it for queue managers that the first one cannot reach")
 	cmd.Flags().DurationVar(&wait, "wait", 5*time.Second, "how long a queue manager may take to answer")
@@ -47,11 +47,11 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch {
 		case from != "" && len(chosen.files) > 0:
-			return cmdutil.Usagef("consumers: --from and --config name the same thing; give one of them")
+			return cmdutil.Usagef("consumers: --from and --config both select the queue manager to ask; use one of them")
 		case args[0] == "":
 			return cmdutil.Usagef("consumers: the queue's name is empty")
 		case wait < time.Second:
-			return cmdutil.Usagef("consumers: --wait is at least 1s, not %s", wait)
+			return cmdutil.Usagef("consumers: --wait must be at least 1s, not %s", wait)
 		}
 		if err := checkFormat("consumers", format); err != nil {
 			return err
@@ -121,7 +121,7 @@ func askByFiles(env *cmdutil.Env, data string, files []string, wait time.Duratio
 	return func(ctx context.Context, qmgr string, cmds ...*mqsc.Command) ([]mqsc.Result, error) {
 		ask := askers[qmgr]
 		if ask == nil && !reachesOthers[names[0]] {
-			return nil, fmt.Errorf("connect: mqi asks only its own queue manager; run the command%s, or add its --config", hostOfMember(env, qmgr))
+			return nil, fmt.Errorf("a file with connect: mqi reaches only one queue manager; run the command%s, or add --config with this queue manager's file", hostOfMember(env, qmgr))
 		}
 		if ask == nil {
 			ask = askers[names[0]]
@@ -175,7 +175,7 @@ func printConsumers(env *cmdutil.Env, format string, view *consumers.View) error
 		return err
 	}
 	if view.Free != nil {
-		fmt.Fprintf(&b, "room for %s in the instances that take any\n", wording.Count(*view.Free, "message"))
+		fmt.Fprintf(&b, "room for %s in the instances that accept messages\n", wording.Count(*view.Free, "message"))
 	}
 	_, err := b.WriteTo(env.Stdout)
 	return err

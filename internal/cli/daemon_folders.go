@@ -61,7 +61,7 @@ func (f *daemonFlags) chooseFolder(env *cmdutil.Env) (daemonFolder, error) {
 	states, err := datadir.FindStates(data)
 	switch {
 	case err != nil:
-		return daemonFolder{}, cmdutil.Unreachablef("look for daemons: %w", err)
+		return daemonFolder{}, cmdutil.Unreachablef("cannot search for daemons: %w", err)
 	case f.qmgr != "":
 		return daemonFolder{data: data, qmgr: f.qmgr, running: slices.Contains(running, f.qmgr)}, nil
 	case len(running) > 1:
@@ -69,7 +69,7 @@ func (f *daemonFlags) chooseFolder(env *cmdutil.Env) (daemonFolder, error) {
 	case len(running) == 1:
 		return daemonFolder{data: data, qmgr: running[0], running: true}, nil
 	case len(states) > 1:
-		return daemonFolder{}, cmdutil.Usagef("no daemon runs, and there are states of several (%s); name one with --qmgr", strings.Join(states, ", "))
+		return daemonFolder{}, cmdutil.Usagef("no daemon runs, and several have stored their state here (%s); name one with --qmgr", strings.Join(states, ", "))
 	case len(states) == 1:
 		return daemonFolder{data: data, qmgr: states[0]}, nil
 	}
@@ -81,7 +81,7 @@ func severalRun(qmgrs []string) error {
 }
 
 func noState(data string) error {
-	return cmdutil.Unreachablef("no daemon runs under %s, and there is no state of an earlier one", data)
+	return cmdutil.Unreachablef("no daemon runs under %s, and none has stored its state there", data)
 }
 
 // runningDaemons lists the queue managers whose daemons run under a data folder.
@@ -89,9 +89,9 @@ func runningDaemons(data string) ([]string, error) {
 	running, err := datadir.FindDaemons(data)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
-		return nil, cmdutil.Unreachablef("look for daemons: %w%s", err, groupHint(data))
+		return nil, cmdutil.Unreachablef("cannot search for daemons: %w%s", err, groupHint(data))
 	case err != nil:
-		return nil, cmdutil.Unreachablef("look for daemons: %w", err)
+		return nil, cmdutil.Unreachablef("cannot search for daemons: %w", err)
 	}
 	return running, nil
 }

@@ -70,7 +70,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&file, "config", "", "configuration file (default: the situationd.yaml that init has written)")
 	cmd.Flags().StringVar(&qmgr, "qmgr", "", qmgrOfFileUsage)
-	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
+	cmd.Flags().StringVar(&data, "data", "", "data directory (default: the configuration file's key data, else SITUATIOND_DATA, else the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	registerEach(cmd)
 	return cmd
@@ -150,7 +150,7 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 		report.AddDaemon(&status)
 		report.AddScrapes(status.Scrapes)
 	case shouldRun(cfg, data, err):
-		report.Add(apitype.CheckMissing, "daemon", "start it; its log has the reason for its end", "it has acted on this host before, and nothing is protected now; %v", err)
+		report.Add(apitype.CheckMissing, "daemon", "start the daemon; its log shows why it ended", "the daemon has acted on this host before, but nothing is protected now; %v", err)
 	default:
 		report.Add(apitype.CheckNote, "daemon", "", "these findings apply only while the daemon runs; %v", err)
 	}

@@ -119,7 +119,7 @@ func printUndone(w io.Writer, format string, u *apitype.DrainUndone) error {
 		text = "the drain of " + u.QMgr + " has ended\n"
 	}
 	if n := len(u.Lowered); n > 0 {
-		text += wording.List(u.Lowered, maxDrainNotes) + wording.Agree(n, " stays lowered until its rule finds it served\n", " stay lowered until their rules find them served\n")
+		text += wording.List(u.Lowered, maxDrainNotes) + wording.Agree(n, " stays lowered until its rule finds a working reader\n", " stay lowered until their rules find working readers\n")
 	}
 	if len(u.Suspended) > 0 {
 		text += fmt.Sprintf("%s stays suspended in %s, where a person or a rule has suspended it\n", u.QMgr, wording.Series(u.Suspended))

@@ -30,9 +30,9 @@ func newExplainRoutingCommand(env *cmdutil.Env) *cobra.Command {
 		Args:    cmdutil.Exactly(1),
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&q.from, "from", "", "queue manager where the message is put (default: that of the daemon)")
+	flags.StringVar(&q.from, "from", "", "queue manager where the message is put (default: the daemon's queue manager)")
 	flags.StringVar(&q.bind, "bind", "asqdef", "how the queue is opened: open, notfixed or group; asqdef uses DEFBIND of the instance")
-	flags.StringVar(&q.QMgr, "to", "", "target queue manager that the application names, as for a reply")
+	flags.StringVar(&q.QMgr, "to", "", "target queue manager that the application names, such as a ReplyToQMgr")
 	flags.BoolVar(&q.Arriving, "arriving", false, "treat the message as one that arrives over a cluster channel at the queue manager of --from")
 	q.daemon.register(cmd)
 	flags.StringVarP(&format, "output", "o", "table", "table, json or jsonl")
@@ -122,7 +122,7 @@ func printRouting(w io.Writer, x *api.Explanation) error {
 	}
 	switch {
 	case x.Chosen == nil:
-		fmt.Fprintf(&b, "=> no instance: a put gets %s\n", x.Reason)
+		fmt.Fprintf(&b, "=> no instance: a put fails with %s\n", x.Reason)
 	case len(x.Share) > 1 && len(x.Unknown) > 0:
 		fmt.Fprintf(&b, "=> %s\n", workload.Shares(x.Share))
 	case len(x.Share) > 1:

@@ -32,7 +32,7 @@ func newExplainSituationCommand(env *cmdutil.Env) *cobra.Command {
 			"  situationd explain situation AlmostFull PAY.IN -o json",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 && len(args) != 2 {
-				return cmdutil.Usagef("explain situation takes a name and perhaps a queue; usage: %s", cmd.UseLine())
+				return cmdutil.Usagef("explain situation takes a rule's name and an optional queue; usage: %s", cmd.UseLine())
 			}
 			return nil
 		},
@@ -140,7 +140,7 @@ func explainLines(x *apitype.Explanation) [][2]string {
 	}
 	for i := range x.Lowered {
 		l := &x.Lowered[i]
-		what := fmt.Sprintf("%s(%s), found %s, since %s, by %s", l.Attribute, l.Value, text(l.Before), moment(l.Since), strings.TrimSpace(loweredBy(l)))
+		what := fmt.Sprintf("%s(%s), previously %s, since %s, by %s", l.Attribute, l.Value, text(l.Before), moment(l.Since), strings.TrimSpace(loweredBy(l)))
 		if l.Back == apitype.BackWould && x.Observe {
 			what += "; not done: the rule only observes"
 		} else if l.Back == apitype.BackWould {

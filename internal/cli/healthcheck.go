@@ -35,7 +35,7 @@ func newHealthcheckCommand(env *cmdutil.Env) *cobra.Command {
 		Args: cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if timeout <= 0 {
-				return cmdutil.Usagef("healthcheck: --timeout is more than 0, not %s", timeout)
+				return cmdutil.Usagef("healthcheck: --timeout must be more than 0, not %s", timeout)
 			}
 			client, err := which.find(env)
 			if err != nil {
@@ -54,7 +54,7 @@ func newHealthcheckCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
-	cmd.Flags().BoolVar(&ready, "ready", false, "request /-/ready instead")
+	cmd.Flags().BoolVar(&ready, "ready", false, "check that the daemon is ready, not only alive (requests /-/ready)")
 	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "how long to wait for the answer")
 	return cmd
 }

@@ -80,7 +80,7 @@ func (f *daemonFlags) withOfflineHint(err error) error {
 	if !isSilent || f.offline || f.url != "" {
 		return err
 	}
-	return cmdutil.Unreachablef("%w; --offline changes the state of a stopped daemon", err)
+	return cmdutil.Unreachablef("%w; add --offline to store the change for the daemon's next start", err)
 }
 
 // holdOne sets a hold in the running daemon, or else in its stored state.
@@ -154,7 +154,7 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 				fmt.Fprintln(env.Stderr, "note: this released only one queue manager; if other members have the hold too, repeat the command with --site")
 			}
 			if ask.Situation != "" && format == "table" {
-				_, err := fmt.Fprintf(env.Stdout, "the breaker of %s is closed\n", ask.Situation)
+				_, err := fmt.Fprintf(env.Stdout, "the circuit breaker of %s is closed, so the rule acts again\n", ask.Situation)
 				return err
 			}
 			return printReleased(env, format, &released)

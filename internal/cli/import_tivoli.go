@@ -37,7 +37,7 @@ func newImportTivoliCommand(env *cmdutil.Env) *cobra.Command {
 			}
 			if scripts != "" {
 				if info, err := os.Stat(scripts); err != nil || !info.IsDir() {
-					return cmdutil.Usagef("import tivoli: --scripts names a folder with copies of the scripts; %s is none", scripts)
+					return cmdutil.Usagef("import tivoli: %s is not a folder; give --scripts the folder with copies of the scripts", scripts)
 				}
 				opt.Script = func(name string) (string, bool) {
 					text, err := readFile(filepath.Join(scripts, name))

@@ -30,17 +30,17 @@ func (f *initFlags) checkClients(cmd *cobra.Command) error {
 	for _, flag := range []struct{ name, remedy string }{
 		{"member", "list the member in " + f.clients},
 		{"without", "remove the member from " + f.clients},
-		{"cert-name", "give the member cert_names in " + f.clients},
+		{"cert-name", "set the member's key cert_names in " + f.clients},
 		{"root", "name the folder with --out"},
 		{"data", "set SITUATIOND_DATA where the daemon runs"},
 		{"bundle", "each member gets a folder instead"},
 	} {
 		if cmd.Flags().Changed(flag.name) {
-			return cmdutil.Usagef("init: --%s does not go with --clients; %s", flag.name, flag.remedy)
+			return cmdutil.Usagef("init: --%s cannot be combined with --clients; %s", flag.name, flag.remedy)
 		}
 	}
 	if len(f.request.QMgrs) > 0 && f.cert == "" {
-		return cmdutil.Usagef("init: --clients writes all members, and --qmgr only chooses those that get --cert")
+		return cmdutil.Usagef("init: with --clients, --qmgr only selects the members that get the certificate of --cert; add --cert, or leave out --qmgr")
 	}
 	return nil
 }
@@ -70,6 +70,6 @@ func (o *initOutput) finishClients() {
 		o.printf("\n%s", strings.Join(steps, "\n"))
 	}
 	if backup := o.plan.Backup(); backup != "" {
-		o.printf("Back up the whole folder %s: it has the site's keys, and your rules and settings. No daemon may get its init.json.", filepath.Dir(backup))
+		o.printf("Back up the whole folder %s: it has the site's keys, and your rules and settings. Do not give the folder's init.json to any daemon.", filepath.Dir(backup))
 	}
 }

@@ -27,7 +27,7 @@ func (f *initFlags) checkLeaving(ctx context.Context, env *cmdutil.Env, host *si
 		waiting, silence := waitingOn(ctx, env, host.Dir, qmgr)
 		if len(waiting) > 0 {
 			return cmdutil.Refusedf("init: messages still wait on %s: %s; nothing was changed; run %s%s, "+
-				"or have them read there if %[1]s has left its cluster; --force removes it and leaves them there",
+				"or, if %[1]s has left its cluster, let an application read them there; --force removes the member and leaves the messages behind",
 				qmgr, wording.List(waiting, maxNamed), cmdline.For(qmgr, "drain"), cmdline.OnHostOf(qmgr))
 		}
 		if silence != "" {

@@ -108,7 +108,7 @@ func loweredBy(l *apitype.LoweredItem) string {
 	case apitype.ByOther:
 		return "somebody else"
 	case apitype.ByProgram:
-		return "a program of " + l.Situation
+		return "a program run by " + l.Situation
 	default:
 		return l.Situation
 	}

@@ -78,7 +78,7 @@ func (f *actionsFlags) printOfMembers(ctx context.Context, env *cmdutil.Env) err
 		return err
 	}
 	if len(cut) > 0 {
-		fmt.Fprintf(env.Stderr, "note: only the newest %d lines of %s are listed; --since, --queue and --qmgr ask for a part\n", share, wording.List(slices.Compact(cut), 5))
+		fmt.Fprintf(env.Stderr, "note: only the newest %d lines of %s are listed; narrow the list with --since, --queue or --qmgr\n", share, wording.List(slices.Compact(cut), 5))
 	}
 	return reportSilent(env, answers, (*estate.Answer[[]timedLine]).Failures)
 }

@@ -85,7 +85,7 @@ func (o *outcome) failUnlessActive(m *estate.Daemons) {
 	}
 	o.failSilent(m)
 	if s := m.BestInformed(); s != nil && s.Role() == estate.StandsBy {
-		o.fail(&s.Daemon, cmdutil.ExitUnreachable, "the daemon stands by, and no daemon answers for the active host")
+		o.fail(&s.Daemon, cmdutil.ExitUnreachable, "only the daemon on the standby host answers")
 	}
 }
 

@@ -85,7 +85,7 @@ func writeMembersTable(w io.Writer, table *estate.Table) error {
 		_ = t.Write(&b, width) // writing to a buffer cannot fail
 	}
 	if normal > 0 {
-		fmt.Fprintf(&b, "%d%s %s normal; -o json has all.\n", normal, more, wording.Agree(normal, "is", "are"))
+		fmt.Fprintf(&b, "%d%s %s normal; -o json lists them all.\n", normal, more, wording.Agree(normal, "is", "are"))
 	}
 	_, err := b.WriteTo(w)
 	return err

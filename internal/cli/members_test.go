@@ -153,7 +153,7 @@ func TestMembers_NothingChangesWithoutYes(t *testing.T) {
 	s.want("hold Q", 0, `^QM1 +hold Q until it is released$`, `^note: QM1: also on hold: Q by anna`, `^would hold on 2 of 2`, `add --yes`)
 	s.want("release Q --reason other", 1, `has such a hold with the reason "other"`)
 	s.want("release Q", 0, `^QM1 +release Q by anna`, `^note: QM2: Q stays on hold, because the hold \* covers it$`)
-	s.want("release --situation S", 0, `^QM1 +close the breaker of S$`)
+	s.want("release --situation S", 0, `^QM1 +close the circuit breaker of S$`)
 	s.want("release q", 1, `none of these queue managers has a hold named q`)
 	s.want("revert Q*", 0, `^QM1 +restore Q from CLWLPRTY\(0\) to CLWLPRTY\(5\)$`)
 	s.want("revert q", 1, `no daemon has lowered q`)

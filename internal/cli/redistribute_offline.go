@@ -60,7 +60,7 @@ func (f *redistributeFlags) daemonOrState(ctx context.Context, env *cmdutil.Env)
 		return client, nil, offlineExit(err)
 	}
 	if f.cancel {
-		return nil, nil, cmdutil.Unreachablef("no daemon runs under %s; interrupt the other command to end its run", data)
+		return nil, nil, cmdutil.Unreachablef("no daemon runs under %s; if another redistribute command is moving messages, interrupt that command", data)
 	}
 	if name == "" {
 		switch name, err = cmdutil.OnlyQMgr(data); {

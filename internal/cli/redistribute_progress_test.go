@@ -59,7 +59,7 @@ func TestPrintRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := `DCQ1 on QM2: 60 messages moved, 123 a second
-100 at the start + 5 that came = 60 moved + 2 expired + 3 taken by others + 40 there now
+100 at the start + 5 that came = 60 moved + 2 expired + 3 read by other applications + 40 there now
        40  moved to QM4
        20  moved to QM3
         1  stay: addressed to QM2 by the sending application
@@ -68,7 +68,7 @@ func TestPrintRun(t *testing.T) {
         4  stay: backed out BOTHRESH times or more
         5  stay: moved recently and came back
         4  uncommitted
-it is unknown whether one unit of work moved; nothing is lost, and the queue depths show it
+it is unknown whether one unit of work moved; nothing is lost, and the queue depths show where its messages are
 ended: a reader is back
 `
 	if out.String() != want {

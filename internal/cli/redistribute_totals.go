@@ -126,7 +126,7 @@ func writeBackedOut(b *bytes.Buffer, forecasts ...*apitype.Forecast) {
 	slices.SortStableFunc(rows, func(x, y row) int { return y.BackoutCount - x.BackoutCount })
 	rows = rows[:min(len(rows), maxBackedOutRows)]
 	if total > 0 {
-		fmt.Fprintf(b, "%s backed out, and may end the next reader:\n", wording.CountAs(total, "message was", "messages were"))
+		fmt.Fprintf(b, "%s backed out, and may crash the next reader:\n", wording.CountAs(total, "message was", "messages were"))
 	}
 	for _, r := range rows {
 		fmt.Fprintln(b, cmdutil.OneLine(fmt.Sprintf("  %s  MsgId %s  backout count %d", r.queue, r.MsgID, r.BackoutCount)))

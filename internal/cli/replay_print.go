@@ -107,7 +107,7 @@ func writeJUnit(w io.Writer, rules *rule.Set, qmgr string, events []replay.Event
 		}
 		differences[e.Situation]++
 		c.Failure.Text += line
-		c.Failure.Message = wording.CountAs(differences[e.Situation], "edge differs", "edges differ") + " from what the daemon decided"
+		c.Failure.Message = wording.CountAs(differences[e.Situation], "state change differs", "state changes differ") + " from what the daemon decided"
 	}
 	suite.Tests = len(suite.Cases)
 	if _, err := io.WriteString(w, xml.Header); err != nil {

@@ -135,7 +135,7 @@ func printReport(env *cmdutil.Env, format string, r *report.Report) error {
 		return r.WriteMQSC(env.Stdout)
 	}
 	if len(r.Queues) == 0 {
-		text := "No sample of this time has a cluster queue."
+		text := "The samples of this period contain no cluster queue."
 		if len(r.Silent) > 0 {
 			text = "The queues of the queue managers that did not answer are unknown."
 		}

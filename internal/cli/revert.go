@@ -52,7 +52,7 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 				return cmdutil.Usagef("revert takes a queue, or --all; usage: %s", cmd.UseLine())
 			}
 			if wait < 0 {
-				return cmdutil.Usagef("revert: --wait-propagated is a duration such as 5s")
+				return cmdutil.Usagef("revert: --wait-propagated must be a positive duration such as 5s")
 			}
 			if err := which.notWithMembers(cmd, "wait-propagated"); err != nil {
 				return err
@@ -68,7 +68,7 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 	which.registerChange(cmd)
 	cmd.Flags().BoolVar(&ask.All, "all", false, "restore everything that the daemon lowered")
 	cmd.Flags().StringVar(&ask.Reason, "reason", "", "reason, for the journal")
-	cmd.Flags().DurationVar(&wait, "wait-propagated", 0, "wait until every member of the cluster knows the restored values, and name them")
+	cmd.Flags().DurationVar(&wait, "wait-propagated", 0, "wait up to this long until every member of the cluster knows the restored values, and list those members")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
 }

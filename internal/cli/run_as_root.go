@@ -26,7 +26,7 @@ func startHandOver(places datadir.Places, logger hclog.Logger) (now, stop func()
 	now = func() {
 		if err := places.HandOver(); err != nil {
 			warning.Do(func() {
-				logger.Warn("cannot change a file's owner to that of its folder; a daemon of that user may not start", "error", err)
+				logger.Warn("cannot give a file to the owner of its folder; a daemon that runs as that user might fail to start", "error", err)
 			})
 		}
 	}

@@ -20,7 +20,7 @@ import (
 )
 
 // withClients completes the advice to run init, for a person whose queue managers are elsewhere.
-const withClients = siteinit.ClientsHint + ", and set SITUATIOND_CONFIG_DIR to the folder operator that it writes"
+const withClients = siteinit.ClientsHint + ", and set SITUATIOND_CONFIG_DIR to the folder named operator that init writes"
 
 // impliesSite is the annotation of a command that uses --site unless it gets --members.
 const impliesSite = "implies-site"
@@ -89,10 +89,10 @@ func (f *daemonFlags) loginHint(env *cmdutil.Env) string {
 		return ""
 	}
 	if env.Getenv("KUBERNETES_SERVICE_HOST") != "" {
-		return "client.yaml only reads; run the command in the pod with the operator's login: kubectl exec -it deploy/situationd-admin -- situationd ..."
+		return "the login in client.yaml is read-only; run the command in the pod with the operator's login: kubectl exec -it deploy/situationd-admin -- situationd ..."
 	}
-	return "client.yaml only reads; the operator's login admin.yaml is on the first host, so run the command there as root; " +
-		"if init --clients has made the site, without --from, set SITUATIOND_CONFIG_DIR to its folder operator"
+	return "the login in client.yaml is read-only; the operator's login admin.yaml is on the first host, so run the command there as root; " +
+		"if the site was made with init --clients and without --from, set SITUATIOND_CONFIG_DIR to the site's folder named operator"
 }
 
 // hasSite reports whether the files are installed that --site needs.

@@ -138,7 +138,7 @@ func writeStatusHead(b *bytes.Buffer, s *apitype.Status, width int) {
 		line("on hold: %s", s.Holds[i].Describe())
 	}
 	for _, name := range s.Breaker {
-		line("the breaker of %s is open: too many objects at once; %s continues its actions", name, cmdline.For(s.QMgr, "release", "--situation", name))
+		line("the circuit breaker has stopped %s, which fired for too many objects at once; resume its actions with %s", name, cmdline.For(s.QMgr, "release", "--situation", name))
 	}
 }
 

@@ -80,13 +80,13 @@ func unprotectOn(ctx context.Context, d *estate.Daemon, request apitype.Unprotec
 	}
 	w := removalWriter{o: o, queues: answer.Removed, summarizes: summarizes && len(answer.Removed) >= minSummarized, isDone: !request.DryRun}
 	w.describe(&before)
-	w.commands("if a later deployment resets the priority of one instance, that instance gets no messages; to prevent that, set all to 0 now, at the same time:", before.Levelling)
-	w.commands("a later deployment of the priorities from before protect can send messages to a backup instance; if your scripts have them, set them now, in this order:", before.Unshifting)
+	w.commands("if a later deployment resets the priority of one instance, that instance gets no messages; to prevent that, set CLWLPRTY(0) on all instances now, at the same time:", before.Levelling)
+	w.commands("if your scripts still have the priorities from before protect, a later deployment can send messages to a backup instance; in that case, set those priorities now, in this order:", before.Unshifting)
 	if w.summarizes && request.DryRun {
 		o.note(eachHint)
 	}
 	if levelErr != nil {
-		o.note("cannot read the priorities; give all instances those of your scripts, or a later deployment can leave one without messages: " + levelErr.Error())
+		o.note("cannot read the priorities; set CLWLPRTY on all instances as in your scripts, because otherwise a later deployment can leave one without messages: " + levelErr.Error())
 	}
 	if len(answer.Removed) == 0 {
 		o.note("no stored rule matches")
@@ -152,7 +152,7 @@ func (w *removalWriter) describe(before *protect.Removal) {
 			change("remove the rule of " + queue)
 		}
 		if before.Raised[queue] {
-			change("set CLWLPRTY(0) on " + queue + " again: it was raised for an outage, and its reader will lose the messages")
+			change("set CLWLPRTY(0) on " + queue + " again: it was raised for an outage, and new messages will no longer be directed to its reader")
 			note("MONQ and DEFBIND stay as protect set them")
 			continue
 		}

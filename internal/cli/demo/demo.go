@@ -14,7 +14,7 @@ import (
 )
 
 // ErrFailed means that a check failed. The failed check has been printed.
-var ErrFailed = errors.New("the demo's checks did not hold")
+var ErrFailed = errors.New("a check of the demo failed")
 
 // scenario is the state of one run of the demo. Its durations are already divided by the speed.
 type scenario struct {

@@ -117,7 +117,7 @@ func (p *playground) changeReader(ctx context.Context, verb, qmgr string) (outco
 		}
 		return "the reader is restarted", p.openReader(ctx, qmgr)
 	case r == nil:
-		return "", fmt.Errorf("it is dead; run ./reader restart %s", qmgr)
+		return "", fmt.Errorf("the reader is dead; run ./reader restart %s", qmgr)
 	case verb == "kill":
 		return "the reader dies", p.endReader(ctx, qmgr)
 	case verb == "freeze":

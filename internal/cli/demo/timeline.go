@@ -115,7 +115,7 @@ func (t *timeline) result(failed []string) {
 		return
 	}
 	for _, f := range failed {
-		t.plain("did not hold: %s\n", f)
+		t.plain("failed check: %s\n", f)
 	}
 	if ok {
 		t.plain("demo: ok\n")

@@ -76,7 +76,7 @@ func NewCrtmqmCommand(env *cmdutil.Env) *cobra.Command {
 
 // quietFlag adds --quiet, the equivalent of IBM's option -z.
 func quietFlag(cmd *cobra.Command) *bool {
-	return cmd.Flags().Bool("quiet", false, "print no messages")
+	return cmd.Flags().Bool("quiet", false, "print no informational output")
 }
 
 func (r *crtmqmRun) run(cmd *cobra.Command, data, name string) error {

@@ -77,7 +77,7 @@ func NewDmpmqcfgCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringVarP(&r.part, "export", "x", "all", "only "+strings.Join(dumpWords(func(p dumpPart) string { return p.export }), ", "))
 	flags.StringVarP(&r.form, "output", "o", "mqsc", "mqsc, or 1line for one command a line")
 	flags.BoolVarP(&r.all, "all", "a", false, "also attributes that have their default value")
-	quiet := flags.BoolP("quiet", "z", false, "print no messages")
+	quiet := flags.BoolP("quiet", "z", false, "print no informational output")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *quiet {
 			env.Stderr = io.Discard

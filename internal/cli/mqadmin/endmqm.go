@@ -58,7 +58,7 @@ func NewEndmqmCommand(env *cmdutil.Env) *cobra.Command {
 	flags.BoolVarP(&r.immediate, "immediate", "i", false, "do not wait for applications")
 	flags.BoolVarP(&r.preemptive, "preemptive", "p", false, "the same as -i")
 	flags.IntVarP(&r.seconds, "target", "t", 0, "seconds after which a controlled end becomes immediate")
-	flags.DurationVar(&r.timeout, "timeout", 0, "how long endmqm waits for the end (default 1m longer than for applications)")
+	flags.DurationVar(&r.timeout, "timeout", 0, "how long endmqm waits for the queue manager to end (default: the wait for applications plus 1m)")
 	quiet := quietFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *quiet {
@@ -87,11 +87,11 @@ func (r *endmqmRun) mode(cmd *cobra.Command) (local.EndMode, time.Duration, erro
 	}
 	switch {
 	case modes > 1:
-		return local.EndMode{}, 0, cmdutil.Usagef("endmqm: -c, -w, -i and -p exclude each other")
+		return local.EndMode{}, 0, cmdutil.Usagef("endmqm: use only one of -c, -w, -i and -p")
 	case asked && (r.seconds < 1 || r.seconds > endmqmSecondsMax):
 		return local.EndMode{}, 0, cmdutil.Usagef("endmqm: -t takes a number of seconds from 1 to %d, not %d", endmqmSecondsMax, r.seconds)
 	case r.timeout < 0:
-		return local.EndMode{}, 0, cmdutil.Usagef("endmqm: --timeout is a duration above zero, not %v", r.timeout)
+		return local.EndMode{}, 0, cmdutil.Usagef("endmqm: --timeout must be a duration above zero, not %v", r.timeout)
 	}
 	mode := local.EndMode{Controlled: !r.immediate && !r.preemptive}
 	if asked && !mode.Controlled {

@@ -18,7 +18,7 @@ type ibmOption struct {
 }
 
 const (
-	noLog       = "the store keeps no log of extents"
+	noLog       = "an embedded queue manager has no log extents"
 	noInstances = "a queue manager has one instance"
 	noInstalls  = "there is one installation"
 	noClients   = "applications are on the same host"
@@ -31,7 +31,7 @@ var ibmOptions = map[string][]ibmOption{
 		{"-u", true, "deadq", ""}, {"-x", true, "maxumsgs", ""}, {"-p", true, "port", ""},
 		{"-ic", true, "mqsc", ""}, {"-iv", true, "insert", ""}, {"-ii", true, "ini", ""},
 		{"-z", false, "quiet", ""},
-		{"-q", false, "", "commands take the only queue manager that runs, there is no default one"},
+		{"-q", false, "", "there is no default queue manager; commands use the only one that is running"},
 		{"-lc", false, "", noLog}, {"-ll", false, "", noLog}, {"-lla", false, "", noLog}, {"-lln", false, "", noLog},
 		{"-lf", true, "", noLog}, {"-lp", true, "", noLog}, {"-ls", true, "", noLog}, {"-ld", true, "", noLog},
 		{"-md", true, "", "everything is in the folder of --data"},
@@ -46,7 +46,7 @@ var ibmOptions = map[string][]ibmOption{
 		{"-c", false, "system-objects", ""}, {"-z", false, "quiet", ""}, {"-ns", false, "no-listeners", ""},
 		{"-x", false, "", noInstances}, {"-a", false, "", "there are no backup queue managers"}, {"-r", false, "", "there are no backup queue managers"},
 		{"-d", true, "", "nothing is printed about the recovery"}, {"-e", true, "", "there is one command level"}, {"-t", true, "", "nothing has to be migrated"},
-		{"-f", false, "", "there is no data path of its own"}, {"-si", false, "", "it is for Windows"}, {"-ss", false, "", "it is for Windows"},
+		{"-f", false, "", "a queue manager has no separate data path"}, {"-si", false, "", "it is for Windows"}, {"-ss", false, "", "it is for Windows"},
 	},
 	"endmqm": {
 		{"-z", false, "quiet", ""}, {"-tp", true, "target", ""},
@@ -56,7 +56,7 @@ var ibmOptions = map[string][]ibmOption{
 	"dspmq":  {{"-i", true, "", noInstalls}, {"-f", false, "", noInstalls}},
 	"dmpmqcfg": {
 		{"-c", false, "", noClients}, {"-u", true, "", "the socket identifies the user"}, {"-s", true, "", "the queue manager answers at once"},
-		{"-r", true, "", "definitions are read where they are; mqsc -w reaches others"}, {"-q", true, "", "there is no reply queue"},
+		{"-r", true, "", "only local queue managers can be dumped; for a remote one, use mqsc -w"}, {"-q", true, "", "there is no reply queue"},
 	},
 	"runmqdlq": {{"-u", true, "", "the socket identifies the user"}, {"-c", false, "", noClients}},
 	"mqsc": {

@@ -17,7 +17,7 @@ const maxRemoteWait = 999_999
 func (r *mqscRun) checkRemote(asked bool) error {
 	switch {
 	case !asked && r.local != "":
-		return notRun("mqsc: -m names the queue manager that -w connects to; without -w name the queue manager alone")
+		return notRun("mqsc: -m works only with -w; for a local queue manager, give its name without -m")
 	case !asked:
 		return nil
 	case r.wait < 1 || r.wait > maxRemoteWait:

@@ -93,7 +93,7 @@ func handleDeadLetters(ctx context.Context, e *cmdutil.Env, data string, table *
 	if err != nil {
 		return cmdutil.EngineExit(fmt.Errorf("runmqdlq: %w", err))
 	}
-	report(e, "%d sent back, %d forwarded, %d discarded, %d left on %s", counts.Retried, counts.Forwarded, counts.Discarded, counts.Left, table.InputQ)
+	report(e, "%d retried, %d forwarded, %d discarded, %d left on %s", counts.Retried, counts.Forwarded, counts.Discarded, counts.Left, table.InputQ)
 	return nil
 }
 

@@ -44,13 +44,13 @@ func parseQCommand(line string) (qCommand, error) {
 		{"delay in seconds", 0, qDelayMax}, {"commit interval", 1, qCommitMax},
 	}
 	if len(parts) > len(bounds) {
-		return c, fmt.Errorf("%s: a # line is #times/size/delay/commits; -ax puts it as a message", line)
+		return c, fmt.Errorf("%s: too many parts for a # line; write #times/size/delay/commits, or add -ax to put the line as a message", line)
 	}
 	values := [4]int{}
 	for i, p := range parts {
 		n, err := strconv.Atoi(p)
 		if err != nil || n < bounds[i].least || n > bounds[i].most {
-			return c, fmt.Errorf("%s: %q is no %s; -ax puts such a line as a message", line, p, bounds[i].what)
+			return c, fmt.Errorf("%s: %q is not a valid %s; to put such a line as a message, add -ax", line, p, bounds[i].what)
 		}
 		values[i] = n
 	}

@@ -152,7 +152,7 @@ func (o *qOptions) check() error {
 		return fmt.Errorf("name a queue with -I, -i or -o; see q -?")
 	}
 	if len(o.qmgrs) > 1 && (o.input == "" || len(o.outputs) == 0) {
-		return fmt.Errorf("a second queue manager is that of the output: it needs -I or -i, and -o")
+		return fmt.Errorf("a second queue manager is only for the output queue of a move or copy; use it with -o and either -I or -i")
 	}
 	if err := o.checkSource(); err != nil {
 		return err
@@ -173,15 +173,15 @@ func (o *qOptions) checkSource() error {
 	}
 	switch {
 	case len(given) > 1:
-		return fmt.Errorf("%s exclude each other", strings.Join(given, " and "))
+		return fmt.Errorf("%s cannot be combined", strings.Join(given, " and "))
 	case len(given) == 1 && o.input != "":
-		return fmt.Errorf("%s puts messages of its own, -%s gets them", given[0], o.inputLetter())
+		return fmt.Errorf("%s creates new messages, so it cannot be combined with the input queue of -%s", given[0], o.inputLetter())
 	case o.whole != "" && o.input != "" && len(o.outputs) > 0:
-		return fmt.Errorf("-F writes what is got into a file; leave out -o")
+		return fmt.Errorf("-F writes the input queue's messages to a file; leave out -o")
 	case o.waitReply && o.input != "":
-		return fmt.Errorf("-r+ waits for the replies to messages of its own; leave out -%s", o.inputLetter())
+		return fmt.Errorf("-r+ waits only for replies to messages that q creates; leave out -%s", o.inputLetter())
 	case o.input == "" && (o.context == 'a' || o.context == 'i'):
-		return fmt.Errorf("-C%c passes the context of messages that are got; use it with -I", o.context)
+		return fmt.Errorf("-C%c passes the context of an input queue's messages; use it with -I", o.context)
 	}
 	return nil
 }
@@ -191,17 +191,17 @@ func (o *qOptions) checkInput() error {
 	gets := o.input != "" && !o.browse
 	switch {
 	case o.browse && o.put.any() && len(o.outputs) == 0:
-		return fmt.Errorf("-gp puts by identifier, -i only browses")
+		return fmt.Errorf("-gp sets an identifier for a put, but -i only browses; add -o, or leave out -gp")
 	case o.selector != "" && o.input == "":
 		return fmt.Errorf("-H selects messages of an input queue; use it with -I or -i")
 	case o.get.any() && o.input == "":
-		return fmt.Errorf("-g gets by identifier, use it with -I or -i; -gp puts with one")
+		return fmt.Errorf("-g selects messages by identifier, so it needs -I or -i; to set the identifier of a put, use -gp")
 	case o.echo && !gets:
-		return fmt.Errorf("-e and -E echo messages that are got; use them with -I")
+		return fmt.Errorf("-e and -E echo the messages that q gets; use them with -I")
 	case o.lock && !o.browse:
 		return fmt.Errorf("-k locks messages that are browsed; use it with -i")
 	case o.filter != "" && o.complete:
-		return fmt.Errorf("-h looks at messages one by one, -ac puts segments together")
+		return fmt.Errorf("-h cannot search messages that -ac assembles from segments; use only one of them")
 	}
 	return nil
 }

@@ -33,7 +33,7 @@ func Parse(args []string) (*qOptions, error) {
 			continue
 		}
 		if len(word) < 2 || word[0] != '-' {
-			return nil, fmt.Errorf("%q is not an option; every word begins with -", word)
+			return nil, fmt.Errorf("%q is not an option; each argument must begin with a minus sign", word)
 		}
 		letter, value := word[1], word[2:]
 		lacksValue := value == "" || (letter == 'r' && value == "+")
@@ -88,7 +88,7 @@ func (o *qOptions) long(name string, args []string) ([]string, error) {
 func (o *qOptions) set(letter byte, value string) error {
 	if value == "" && letter != 'M' && strings.IndexByte(qNeedsValue+"=", letter) >= 0 && strings.IndexByte(qWithout, letter) < 0 {
 		if letter == 'h' {
-			return fmt.Errorf("-h needs a value, the text that messages must have; --help is the help")
+			return fmt.Errorf("-h needs the text to search for in the messages; for help, use --help")
 		}
 		return fmt.Errorf("-%c needs a value", letter)
 	}
@@ -106,7 +106,7 @@ func (o *qOptions) set(letter byte, value string) error {
 // qAbsent lists the options of MA01 that this version does not support, with the reason.
 var qAbsent = map[byte]string{
 	'T': "there is no publish/subscribe", 'S': "there is no publish/subscribe",
-	'c': "messages are not converted", 'u': "the user is the one who runs the program; -U puts another into the message",
+	'c': "messages are not converted", 'u': "q connects as the user who runs it; to set another user ID in the message, use -U",
 	'Z': "times are in UTC", '*': "a run connects once", '#': "structures have one version",
 }
 
@@ -115,12 +115,12 @@ func (o *qOptions) place(letter byte, value string) (bool, error) {
 	switch letter {
 	case 'I', 'i':
 		if o.input != "" {
-			return true, fmt.Errorf("one -I or -i is enough, there are %s and %s", o.input, value)
+			return true, fmt.Errorf("only one input queue is allowed, but -I or -i names both %s and %s", o.input, value)
 		}
 		o.input, o.browse = value, o.browse || letter == 'i'
 	case 'o', 'O':
 		if len(o.outputs) == qTargetsMax {
-			return true, fmt.Errorf("there may be %d output queues", qTargetsMax)
+			return true, fmt.Errorf("at most %d output queues are allowed", qTargetsMax)
 		}
 		o.outputs = append(o.outputs, value)
 		if letter == 'O' {
@@ -159,7 +159,7 @@ func (o *qOptions) queueManager(value string) error {
 			return fmt.Errorf("-m%s: the name of a queue manager is missing", value)
 		}
 		if len(o.qmgrs) == 2 {
-			return fmt.Errorf("two queue managers are enough, there are %s and %s", strings.Join(o.qmgrs, ", "), name)
+			return fmt.Errorf("at most two queue managers are allowed, but the command names %s and %s", strings.Join(o.qmgrs, ", "), name)
 		}
 		o.qmgrs = append(o.qmgrs, name)
 	}
@@ -196,7 +196,7 @@ func (o *qOptions) flag(letter byte, value string) (bool, error) {
 		return false, nil
 	}
 	if value != "" {
-		return true, fmt.Errorf("-%c takes no value, there is %q behind it", letter, value)
+		return true, fmt.Errorf("-%c takes no value, but %q follows it", letter, value)
 	}
 	return true, nil
 }

@@ -51,7 +51,7 @@ func (r *qRun) editProperties(ctx context.Context, text string, next func(contex
 				return err
 			}
 		default:
-			fmt.Fprintf(r.env.Stderr, "q: %q is no choice\n%s", choice, qPropertiesHelp)
+			fmt.Fprintf(r.env.Stderr, "q: %q is not one of the choices\n%s", choice, qPropertiesHelp)
 		}
 	}
 }
@@ -80,7 +80,7 @@ func (r *qRun) askProperty(ctx context.Context, choice string, next func(context
 	}
 	n, err := strconv.ParseInt(strings.TrimSpace(value), 10, 64)
 	if err != nil {
-		return cmdutil.Usagef("q: #p: %q is no integer for the property %s", value, name)
+		return cmdutil.Usagef("q: #p: the value %q of the property %s is not an integer", value, name)
 	}
 	return r.setProperty(integerProperty(name, n))
 }
@@ -97,7 +97,7 @@ func (r *qRun) setProperty(p mqi.Property) error {
 		}
 	}
 	if len(r.properties) == qPropertiesMax {
-		return cmdutil.Usagef("q: #p: a message may have %d properties here", qPropertiesMax)
+		return cmdutil.Usagef("q: #p: q allows at most %d properties in a message", qPropertiesMax)
 	}
 	r.properties = append(r.properties[:len(r.properties):len(r.properties)], p)
 	return nil

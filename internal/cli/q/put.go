@@ -42,7 +42,7 @@ func (r *qRun) putAll(ctx context.Context, msg *local.Message, options int32) (a
 			return res, err
 		}
 		if r.outs[i].same && res.ResolvedQMgrName == r.qmgr && res.ResolvedQName == r.from {
-			return res, cmdutil.Failedf("q: a message for %s came back to this queue manager: no other instance would be chosen; backed out", r.input)
+			return res, cmdutil.Failedf("q: the cluster chose the local instance of %s again instead of another one, so the move was backed out", r.input)
 		}
 	}
 	if r.show {

@@ -26,7 +26,7 @@ func (o *qOptions) word(letter byte, value string) (bool, error) {
 		return true, o.contextData(value)
 	case 'C':
 		if len(value) != 1 || !strings.Contains("aiAIn", value) {
-			return true, fmt.Errorf("-C is one of a i A I n, not %q", value)
+			return true, fmt.Errorf("-C takes one of the letters a, i, A, I or n, not %q", value)
 		}
 		o.context = value[0]
 	case 'd':
@@ -47,7 +47,7 @@ func (o *qOptions) word(letter byte, value string) (bool, error) {
 		return true, o.reports(value)
 	case 'U':
 		if strings.HasPrefix(value, "+") {
-			return true, fmt.Errorf("-U+ opens as another user; here a program is the user who runs it, -U puts another into the message")
+			return true, fmt.Errorf("-U+ (open as an alternate user) is not supported; to set another user ID in the message, use -U")
 		}
 		o.user, o.hasUser = strings.Trim(value, "'"), true
 		return true, qFits("-U", o.user, qUserMax)
@@ -123,7 +123,7 @@ func (o *qOptions) contextData(value string) error {
 		o.accounting = text
 		return qFits("-Aa", text, qAccountingMax)
 	}
-	return fmt.Errorf("-A begins with i, a or o, not %q", value)
+	return fmt.Errorf("the value of -A must begin with i, a or o, not %q", value)
 }
 
 func (o *qOptions) details(letters string) error {
@@ -192,7 +192,7 @@ next:
 				continue next
 			}
 		}
-		return fmt.Errorf("-n%s: %q is no report option; see q -?", words, rest)
+		return fmt.Errorf("-n%s: %q is not a report option; see q -?", words, rest)
 	}
 	return nil
 }
@@ -211,16 +211,16 @@ func (o *qOptions) identifier(value string) error {
 			inHex = true
 		case 'C':
 			if ids != &o.put || i+1 < len(value) {
-				return fmt.Errorf("-g%s: the session of CICS is -gpC", value)
+				return fmt.Errorf("-g%s: C is valid only as -gpC, which starts a CICS session", value)
 			}
 			return ids.set('c', qNewSession, false)
 		case 'm', 'c', 'g':
 			return ids.set(c, value[i+1:], inHex)
 		default:
-			return fmt.Errorf("-g%s: m, c or g comes before the identifier", value)
+			return fmt.Errorf("-g%s: write the letter m, c or g before the identifier", value)
 		}
 	}
-	return fmt.Errorf("-g%s: m, c or g with an identifier is missing", value)
+	return fmt.Errorf("-g%s: add the letter m, c or g, followed by an identifier", value)
 }
 
 // set stores one identifier. It pads text with spaces, and hexadecimal bytes with zeros.
@@ -234,7 +234,7 @@ func (g *qIdentifiers) set(kind byte, text string, inHex bool) error {
 		}
 	}
 	if len(value) == 0 || len(value) > len(id) {
-		return fmt.Errorf("-g: an identifier has 1 to %d bytes, not %d", len(id), len(value))
+		return fmt.Errorf("-g: an identifier must have 1 to %d bytes, not %d", len(id), len(value))
 	}
 	n := copy(id[:], value)
 	for ; !inHex && n < len(id); n++ {

@@ -102,7 +102,7 @@ daemons_wait_for_their_queue_managers() {
 
 only_the_admin_pod_protects() {
 	eventually typed 'protect APP.ORDERS' --dry-run
-	prints 'only reads.*deploy/situationd-admin' in_pod situationd-qm1 situationd protect APP.ORDERS --yes
+	prints 'is read-only.*deploy/situationd-admin' in_pod situationd-qm1 situationd protect APP.ORDERS --yes
 	typed 'protect APP.ORDERS' --max-wait 12s --yes
 	eventually is_protected situationd-qm2
 	typed 'status --site'
