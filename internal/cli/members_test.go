@@ -119,7 +119,7 @@ func TestMembers_HoldReachesEveryDaemonThatCouldAct(t *testing.T) {
 		"two daemons act":                    {[]mockHost{{"a", "", heldForAll, 0}, {"b", "", heldForAll, 0}}, "a b", `^held on 1 of 1`, 0},
 		"one daemon fails, with a record":    {[]mockHost{{"a", "", heldForAll, 0}, {"b", anotherName, "", 0}}, "a", `^note: QM1: .*answers as OTHER`, 0},
 		"one daemon fails, without a record": {[]mockHost{{"a", "", heldHere, 0}, {"b", anotherName, "", 0}}, "a", `^not held: QM1 \(.*only the other daemon has the hold$`, 4},
-		"only a standby":                     {[]mockHost{{"b", isStandby, heldHere, 0}}, "b", `^not held: QM1 \(.*stands by`, 4},
+		"only a standby":                     {[]mockHost{{"b", isStandby, heldHere, 0}}, "b", `^not held: QM1 \(.*only the daemon on the standby host answers`, 4},
 		"the daemon has the wrong name":      {[]mockHost{{"a", anotherName, heldHere, 0}}, "", `^held on 0 of 1`, 4},
 		"the user is not an operator":        {[]mockHost{{"a", "", `{"error":"peer may not"}`, 403}}, "a", `\): peer may not$`, 5},
 		"no confirmation":                    {[]mockHost{{"a", "", `{}`, 0}}, "a", `does not confirm`, 1},
