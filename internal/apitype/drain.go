@@ -46,7 +46,7 @@ func (r *DrainRequest) Timeout() time.Duration {
 // Check returns an error for a value that makes no sense.
 func (r *DrainRequest) Check() error {
 	if r.TimeoutS < 0 || math.IsNaN(r.TimeoutS) {
-		return fmt.Errorf("%w: timeout_s is a number of seconds, not %v", ErrBadRequest, r.TimeoutS)
+		return fmt.Errorf("%w: timeout_s must be a number of seconds, not %v", ErrBadRequest, r.TimeoutS)
 	}
 	if len(r.Except) > maxDrainExcepts {
 		return fmt.Errorf("%w: except has more than %d names; use a pattern such as 'REPLY.*'", ErrBadRequest, maxDrainExcepts)
@@ -255,7 +255,7 @@ func (s *DrainState) Obstacle(force bool) string {
 	}
 	first := s.Risks[max(slices.IndexFunc(s.Risks, func(n DrainNote) bool { return !n.Passing }), 0)]
 	if first.Channel != "" {
-		return s.QMgr + " must not stop: " + first.Text + more + "; reroute its senders and stop the channel, or add --except " + first.Channel
+		return s.QMgr + " must not stop: " + first.Text + more + "; reroute the messages that use this channel, and stop the channel, or add --except " + first.Channel
 	}
 	if first.Queue == "" {
 		return s.QMgr + " must not stop: " + first.Text + more + "; fix that, or add --force"

@@ -34,8 +34,8 @@ const DeciderWait = time.Hour
 
 // DescribeWait explains the wait for a decider that does not answer, and how it ends.
 func (u *UnfinishedProtect) DescribeWait() string {
-	return fmt.Sprintf("an unfinished protect by %.48s waits for the daemon of %.48s, which holds its outcome; start that daemon, "+
-		"or else the members put their values back after %.0f minutes of waiting", u.By, u.Decider, DeciderWait.Minutes())
+	return fmt.Sprintf("an unfinished situationd protect by %.48s waits for the daemon of %.48s, which alone knows its outcome; start that daemon, "+
+		"or else the members restore their previous values after %.0f minutes of waiting", u.By, u.Decider, DeciderWait.Minutes())
 }
 
 // SlowAnswerTimeout limits a request of protect or unprotect, even if the daemon makes progress.

@@ -77,7 +77,7 @@ func CheckCommand(group sample.Group, text string, asWritten bool) (*mqsc.Comman
 	cmd, err := parseRuleCommand(expanded, asWritten)
 	if err != nil {
 		if word := unquotedCompound(text); word != "" {
-			return nil, fmt.Errorf("a value is inserted with quotes, so it cannot be a part of an unquoted word; write '%s'", word)
+			return nil, fmt.Errorf("the daemon puts quotes around each inserted value, so a variable may not be part of an unquoted word; write '%s'", word)
 		}
 		if syntaxErr, ok := err.(*mqsc.Error); ok { //nolint:errorlint // parseRuleCommand returns it bare
 			text, _, _ := strings.Cut(syntaxErr.Text, wording.ValidHere) // a finding must fit on one line

@@ -10,7 +10,7 @@ import (
 func (l *loader) alertLabels(n *yaml.Node) {
 	m := yamlfile.Follow(n)
 	if m.Kind != yaml.MappingNode {
-		l.errorf(n, "type", "write alert_labels: {team: mq}", "alert_labels is a map; this is %s", l.KindOf(m))
+		l.errorf(n, "type", "write alert_labels: {team: mq}", "alert_labels must be a map; this is %s", l.KindOf(m))
 		return
 	}
 	if l.refuseLabel(n, alertlabel.CheckCount(len(m.Content)/2)) {

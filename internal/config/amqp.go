@@ -69,7 +69,7 @@ func (a AMQP) CheckIdleTimeout() error {
 // CheckOwnFile refuses a users file that is also the web configuration of an administrative port.
 func (a AMQP) CheckOwnFile(webConfig string) error {
 	if webConfig != "" && filepath.Clean(a.UsersFile) == filepath.Clean(webConfig) {
-		return errors.New("an administrative port has the same file of users, so applications could log in there")
+		return errors.New("the AMQP port shares its file of users with an administrative port, so applications could log in to that port")
 	}
 	return nil
 }

@@ -146,9 +146,9 @@ func (l *loader) proxyURL(n *yaml.Node) *url.URL {
 	u, err := url.Parse(text)
 	switch {
 	case err != nil || u.Host == "" || !slices.Contains([]string{"http", "https", "socks5", "socks5h"}, u.Scheme):
-		l.errorf(n, "url", "write http://HOST:PORT", "proxy_url is an http, https or socks5 address, not %s", redact.Address(text))
+		l.errorf(n, "url", "write http://HOST:PORT", "proxy_url must be an http, https or socks5 address, not %s", redact.Address(text))
 	case u.User != nil:
-		l.errorf(n, "secret", "write proxy_from_environment: true, and the address with its password into HTTPS_PROXY",
+		l.errorf(n, "secret", "write proxy_from_environment: true, and put the address with its password into HTTPS_PROXY",
 			"proxy_url has a password in it; passwords do not belong in this file")
 	default:
 		return u
@@ -171,13 +171,13 @@ func (l *loader) words(what string, into *[]string) func(*yaml.Node) {
 func (l *loader) freeMap(n *yaml.Node, what string, read func(name string, value *yaml.Node)) {
 	m := yamlfile.Follow(n)
 	if m.Kind != yaml.MappingNode {
-		l.errorf(n, "type", "", "%s is a map; this is %s", what, l.KindOf(m))
+		l.errorf(n, "type", "", "%s must be a map; this is %s", what, l.KindOf(m))
 		return
 	}
 	for i := 0; i+1 < len(m.Content); i += 2 {
 		name := m.Content[i]
 		if name.Kind != yaml.ScalarNode || name.Value == "" {
-			l.errorf(name, "yaml", "", "a key is a plain word")
+			l.errorf(name, "yaml", "", "a key must be a plain word")
 			continue
 		}
 		read(name.Value, m.Content[i+1])

@@ -41,7 +41,7 @@ func (l *loader) http(n *yaml.Node) {
 		l.errorf(proxy, "missing", "write external_url: https://mq.example.com/", "http.proxy needs external_url: the daemon accepts a browser's changes only from that address")
 	}
 	if len(h.Operators) > 0 && h.WebConfig == "" && h.Proxy == nil && !l.failed() {
-		l.warnf(operators, "nobody", "name a web_config with users, or a proxy", "no user can log in on the port, so operators has no effect")
+		l.warnf(operators, "nobody", "name a web_config with users, or a proxy", "no user can log in on the port, so http.operators has no effect")
 	}
 }
 
@@ -51,7 +51,7 @@ func (l *loader) tlsOff(into *bool) func(*yaml.Node) {
 		value, ok := l.text(n, "tls")
 		*into = strings.EqualFold(value, "off")
 		if ok && !*into {
-			l.errorf(n, "value", "remove the key; tls_server_config in a web configuration turns TLS on", "the only value of tls here is off, not %s", value)
+			l.errorf(n, "value", "remove the key; tls_server_config in a web configuration turns TLS on", "the key tls accepts only the value off here, not %s", value)
 		}
 	}
 }
@@ -63,7 +63,7 @@ func (l *loader) operators(n *yaml.Node, h *HTTP) {
 		switch {
 		case !ok:
 		case strings.TrimPrefix(name, "group:") == "":
-			l.errorf(item, "value", "write group:mqops", "an operator is a user, or group:NAME, not %s", name)
+			l.errorf(item, "value", "write group:mqops", "an operator must be a user, or group:NAME, not %s", name)
 		case slices.Contains(h.Operators, name):
 			l.errorf(item, "twice", "", "%s is listed twice", name)
 		default:
@@ -86,11 +86,11 @@ func (l *loader) proxy(n *yaml.Node, h *HTTP) {
 		key{"groups_header", func(v *yaml.Node) { l.header(v, "groups_header", &p.GroupsHeader) }},
 	)
 	if len(p.From) == 0 && n.Kind == yaml.MappingNode && !l.failed() {
-		l.errorf(n, "missing", "write from: [10.0.0.5]", "http.proxy has no from, the addresses of the proxy")
+		l.errorf(n, "missing", "write from: [10.0.0.5]", "http.proxy lacks the key from, which lists the addresses of the proxy")
 	}
 	if slices.ContainsFunc(p.From, func(f netip.Prefix) bool { return f.Addr().IsLoopback() }) {
 		l.warnf(n, "loopback", "run the proxy on another host, or limit who may log in to this host",
-			"the proxy is on this host, so every user of this host can send its headers and pose as anybody; if web_config has users, this needs the password of one of them")
+			"the proxy is on this host, so every user of this host can send the proxy's headers and pose as anybody; if web_config has users, the impostor also needs one of their passwords")
 	}
 	h.Proxy = p
 }
@@ -106,7 +106,7 @@ func (l *loader) network(n *yaml.Node) (netip.Prefix, bool) {
 	}
 	p, err := netip.ParsePrefix(value)
 	if err != nil || p.Bits() == 0 {
-		l.errorf(n, "address", "write 10.0.0.5 or 10.0.0.0/24", "from lists addresses or networks, not %s", value)
+		l.errorf(n, "address", "write 10.0.0.5 or 10.0.0.0/24", "the key from must list addresses or networks, not %s", value)
 		return netip.Prefix{}, false
 	}
 	return p, true
@@ -118,7 +118,7 @@ func (l *loader) header(n *yaml.Node, what string, into *string) {
 		return
 	}
 	if strings.ContainsFunc(name, func(r rune) bool { return r != '-' && (r < '0' || r > 'z' || r > '9' && r < 'A' || r > 'Z' && r < 'a') }) {
-		l.errorf(n, "value", "write X-Forwarded-User", "%s is the name of a header, not %s", what, name)
+		l.errorf(n, "value", "write X-Forwarded-User", "%s must be the name of a header, not %s", what, name)
 		return
 	}
 	*into = http.CanonicalHeaderKey(name)

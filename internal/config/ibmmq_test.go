@@ -112,13 +112,13 @@ func TestParse_IBMMQMistakes_AreReportedWithTheFix(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"{name: QM2, runmqsc: {timeout: 5s}}", "1:37: error: runmqsc has no effect with connect: local [connect]"},
 		{"{name: QM2, connect: runmqsc, runmqsc: {command: []}}", "1:65: error: command is empty [missing]"},
-		{"{name: QM2, connect: runmqsc, runmqsc: {timeout: 5ms}}", "1:65: error: timeout is at least 1s [range]"},
+		{"{name: QM2, connect: runmqsc, runmqsc: {timeout: 5ms}}", "1:65: error: timeout must be at least 1s [range]"},
 		{"{name: QM2, time_zone: UTC}", "1:39: error: time_zone has no effect with connect: local [connect]"},
 		{"{name: QM2, connect: mqi, time_zone: Mars}", `1:53: error: there is no time zone "Mars" [timezone]`},
 		{"{name: QM2, repository: QM1}", "1:40: error: repository has no effect with connect: local, which learns of other instances by itself [connect]"},
-		{"{name: QM2, connect: runmqsc, repository: QM2}", "1:58: error: repository is the queue manager itself [name]"},
-		{"{name: QM2, connect: runmqsc}\nmqsc: {allow: [ALTER]}", "2:16: error: on IBM MQ an entry has a verb, a type and a name or pattern, not ALTER [mqsc]"},
-		{"{name: QM2, connect: runmqsc}\nobserve: maybe", "2:10: error: observe is true or false, not maybe [unknown-value]"},
+		{"{name: QM2, connect: runmqsc, repository: QM2}", "1:58: error: repository names the daemon's own queue manager [name]"},
+		{"{name: QM2, connect: runmqsc}\nmqsc: {allow: [ALTER]}", "2:16: error: on IBM MQ an entry must have a verb, a type and a name or pattern, not ALTER [mqsc]"},
+		{"{name: QM2, connect: runmqsc}\nobserve: maybe", "2:10: error: observe must be true or false, not maybe [unknown-value]"},
 	} {
 		_, problems := Parse(filepath.Join(dir, "d.yaml"), []byte("queue_manager: "+c.text+"\nrules: [rules.yaml]\n"))
 		if !yamlfile.HasErrors(problems) {

@@ -44,9 +44,9 @@ func (l *loader) peer(n *yaml.Node) Endpoint {
 	hasTLS := e.HTTP.TLSConfig != promconfig.TLSConfig{}
 	switch {
 	case e.URL != "" && file != "":
-		l.errorf(n, "twice", "write two items", "a peer has either a url or a file")
+		l.errorf(n, "twice", "write two items", "a peer may have a url or a file, but not both")
 	case e.URL != "" && schemeNode != nil:
-		l.errorf(schemeNode, "scheme", "remove it: the url has its own scheme", "scheme belongs to a members file")
+		l.errorf(schemeNode, "scheme", "remove it: the url has its own scheme", "scheme applies only to a members file")
 	case file == "":
 	case scheme == "" && hasTLS:
 		e.File, e.Scheme = file, "https"
@@ -93,7 +93,7 @@ func (l *loader) checkPeers() {
 		for _, e := range l.cfg.Peers {
 			if login := e.HTTP.BasicAuth; login != nil && slices.Contains(h.Operators, login.Username) {
 				l.warnf(l.peersNode, "operators", "give the peers a user of their own",
-					"%s is the login of the peers and an operator, so a peer may hold, revert and move messages", login.Username)
+					"the peers log in as %s, who is also an operator, so a peer may run hold, revert and redistribute", login.Username)
 			}
 		}
 	}

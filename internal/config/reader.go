@@ -68,7 +68,7 @@ func (r *reader) duration(n *yaml.Node, what string, least time.Duration, into *
 		return false
 	}
 	if d < least {
-		r.errorf(n, "range", "", "%s is at least %s", what, yamlfile.FormatDuration(least))
+		r.errorf(n, "range", "", "%s must be at least %s", what, yamlfile.FormatDuration(least))
 		return false
 	}
 	*into = d
@@ -82,7 +82,7 @@ func (r *reader) number(n *yaml.Node, what string, least, most int, into *int) {
 	}
 	number, err := strconv.Atoi(value)
 	if err != nil || number < least || number > most {
-		r.errorf(n, "range", "", "%s is a whole number from %d to %d, not %s", what, least, most, value)
+		r.errorf(n, "range", "", "%s must be a whole number from %d to %d, not %s", what, least, most, value)
 		return
 	}
 	*into = number
@@ -96,7 +96,7 @@ func (r *reader) list(n *yaml.Node, what string, read func(*yaml.Node)) {
 		if list.Kind == yaml.ScalarNode && list.Value != "" {
 			help = "write [" + strings.TrimSpace(list.Value) + "]"
 		}
-		r.errorf(n, "type", help, "%s is a list; this is %s", what, r.KindOf(list))
+		r.errorf(n, "type", help, "%s must be a list; this is %s", what, r.KindOf(list))
 		return
 	}
 	for _, item := range list.Content {

@@ -68,7 +68,7 @@ func (l *loader) samples(n *yaml.Node) {
 			}
 			size, ok := parseSize(word)
 			if !ok {
-				l.errorf(v, "range", "write for example 500MB or 2GB", "size is off, or a whole number of MB or GB from 1MB to 9999GB, not %s", word)
+				l.errorf(v, "range", "write for example 500MB or 2GB", "size must be off, or a whole number of MB or GB from 1MB to 9999GB, not %s", word)
 				return
 			}
 			l.cfg.Samples.Size = size
@@ -160,7 +160,7 @@ func (l *loader) checkAllowed() {
 		needsNoName := len(words) == 2 && slices.Contains(nameless, words[1])
 		named := len(words) == 3 || needsNoName || entry == "SUSPEND" || entry == "RESUME"
 		if !named {
-			l.errorf(l.allowed[i], "mqsc", "write for example ALTER QLOCAL APP.*", "on IBM MQ an entry has a verb, a type and a name or pattern, not %s", entry)
+			l.errorf(l.allowed[i], "mqsc", "write for example ALTER QLOCAL APP.*", "on IBM MQ an entry must have a verb, a type and a name or pattern, not %s", entry)
 		}
 	}
 }
@@ -174,7 +174,7 @@ func (l *loader) connections(n *yaml.Node) {
 func (l *loader) checkConnections() {
 	if l.cfg.StopConnections && !l.cfg.QueueManager.Features().RulesStopConnections {
 		l.errorf(l.stopNode, "connection", "to end a connection by hand, run: situationd stop-connection QUEUE",
-			"rules cannot end connections on IBM MQ, because the application may have committed elsewhere")
+			"rules cannot end connections on IBM MQ, because the application may already have committed its work outside MQ")
 	}
 }
 
@@ -203,7 +203,7 @@ func (l *loader) breaker(n *yaml.Node, word string) {
 	digits, percent := strings.CutSuffix(word, "%")
 	share, err := strconv.Atoi(digits)
 	if err != nil || !percent || share < 1 || share > 100 {
-		l.errorf(n, "value", "write breaker: off, or breaker: 30%", "breaker is off, or a share of a situation's items from 1%% to 100%%, not %s", word)
+		l.errorf(n, "value", "write breaker: off, or breaker: 30%", "breaker must be off, or a share of a situation's items from 1%% to 100%%, not %s", word)
 		return
 	}
 	l.cfg.Limits.Breaker = share

@@ -51,8 +51,8 @@ func (c *Config) portShortfall(port *webconfig.File, hostsIn func(string) []stri
 		return nil
 	}
 	if host := caller.OtherHost("localhost", c.PeerHosts(hostsIn)); host != "" {
-		s.Text += "; that shuts out the peer at " + host
-		s.Fix = "give http.web_config and peers TLS and a login, as situationd init does; on a closed network, write tls: off under http; then restart the daemon"
+		s.Text += "; it therefore refuses the peer at " + host
+		s.Fix = "set up TLS and a login under http.web_config and under peers, as situationd init does; on a closed network, write tls: off under http; then restart the daemon"
 		s.CutsSite = true
 	}
 	return s

@@ -110,7 +110,7 @@ var actionParams = map[string]param{
 	"limit": func(q *query, v string) error {
 		n, err := strconv.Atoi(v)
 		if err != nil || n < 1 || n > maxExported {
-			return badQueryf("limit is a number from 1 to %d, not %q", maxExported, v)
+			return badQueryf("limit must be a number from 1 to %d, not %q", maxExported, v)
 		}
 		q.actions.limit = n
 		return nil
@@ -125,7 +125,7 @@ func parseTimeParam(name, v string, dst *time.Time) error {
 			return nil
 		}
 	}
-	return badQueryf("%s is a time such as 2026-12-24T03:00 or 2026-12-24T03:00:00Z, not %q", name, v)
+	return badQueryf("%s must be a time such as 2026-12-24T03:00 or 2026-12-24T03:00:00Z, not %q", name, v)
 }
 
 var actionsView = &view{

@@ -135,7 +135,7 @@ func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Que
 		return q, nil
 	}
 	q.Facts = append(q.Facts, staying...)
-	q.Facts = append(q.Facts, Fact{"Afterwards", triage.Text{triage.Plain("the rules may act at once, unless another hold stays")}})
+	q.Facts = append(q.Facts, Fact{"Afterwards", triage.Text{triage.Plain("the rules may act at once, unless another hold applies")}})
 	return q, nil
 }
 

@@ -64,7 +64,7 @@ func (d memberDaemon) Release(by string, r apitype.ReleaseRequest) (released api
 
 func (d memberDaemon) post(by, path string, request, answer any) error {
 	if !hasOwnPassword(d.request, by) || !strings.HasPrefix(d.daemon.URL, "https://") {
-		return errors.New("the console passes on only a login with a password, and only over https")
+		return errors.New("the console can forward your login to other daemons only if it has a password, and only over https")
 	}
 	return d.daemon.PostAs(d.ctx, d.request.Header.Get("Authorization"), path, request, answer)
 }

@@ -182,7 +182,7 @@ func TestChange_WithoutAPassword_NamesTheMembersThatGoOnActing(t *testing.T) {
 		t.Error(text)
 	}
 	_, page = w.browse(t, "alice", http.MethodPost, "/change/hold", url.Values{"queue": {"PAY"}, "scope": {scopeSite}})
-	if text := visibleText(page); !strings.Contains(text, "QM3 may go on acting: the console passes on only a login with a password") {
+	if text := visibleText(page); !strings.Contains(text, "QM3 may go on acting: the console can forward your login to other daemons only if it has a password") {
 		t.Error(text)
 	}
 }

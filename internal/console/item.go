@@ -239,10 +239,10 @@ func remarks(x *situations.Explained) []string {
 			out = append(out, text)
 		}
 	}
-	add(x.Flapping, "It changes too often: a custom rule lowers it only once the state lasts.")
-	add(x.Maintained, "A maintenance window is open in which it does not act.")
-	add(x.Disarmed, "Its rule ended it. It can open again once its condition has been false.")
-	add(x.Expected && x.Sampled.IsZero(), "It must exist, and does not.")
+	add(x.Flapping, "The state changes too often, so a custom rule lowers the object only when the condition stays true.")
+	add(x.Maintained, "A maintenance window is open, so the rule does not act.")
+	add(x.Disarmed, "The rule's key until has closed the situation. It can open again once its condition has been false.")
+	add(x.Expected && x.Sampled.IsZero(), "The object should exist, but does not.")
 	return out
 }
 

@@ -122,10 +122,10 @@ func TestBadURLs_GetSpecificErrors(t *testing.T) {
 		code int
 		text string
 	}{
-		{"/?sort=colour", http.StatusBadRequest, "sort is one of"},
+		{"/?sort=colour", http.StatusBadRequest, "sort must be one of"},
 		{"/?colour=red", http.StatusBadRequest, "no parameter"},
-		{"/?page=0", http.StatusBadRequest, "page is a number from 1"},
-		{"/api/v1/overview?state=bad", http.StatusBadRequest, "state is one of"},
+		{"/?page=0", http.StatusBadRequest, "page must be a number from 1"},
+		{"/api/v1/overview?state=bad", http.StatusBadRequest, "state must be one of"},
 		{"/nowhere", http.StatusNotFound, "there is no page /nowhere"},
 	} {
 		code, text := w.get(t, c.path)

@@ -50,7 +50,7 @@ type param func(q *query, value string) error
 var (
 	stateParam = param(func(q *query, v string) error {
 		if !slices.Contains(triage.Groups, triage.Group(v)) {
-			return badQueryf("state is one of %s, not %q", joinWords(triage.Groups), v)
+			return badQueryf("state must be one of %s, not %q", joinWords(triage.Groups), v)
 		}
 		q.state = triage.Group(v)
 		return nil
@@ -69,7 +69,7 @@ var (
 	pageParam = param(func(q *query, v string) error {
 		n, err := strconv.Atoi(v)
 		if err != nil || n < 1 {
-			return badQueryf("page is a number from 1, not %q", v)
+			return badQueryf("page must be a number from 1, not %q", v)
 		}
 		q.page = n
 		return nil
@@ -80,7 +80,7 @@ var (
 func sortParam[T any](columns map[string]func(x, y *T) int) param {
 	return func(q *query, v string) error {
 		if _, ok := columns[strings.TrimPrefix(v, "-")]; !ok {
-			return badQueryf("sort is one of %s, with - before it for the greatest first, not %q", joinWords(slices.Sorted(maps.Keys(columns))), v)
+			return badQueryf("sort must be one of %s, with - before it for the greatest first, not %q", joinWords(slices.Sorted(maps.Keys(columns))), v)
 		}
 		q.sort = v
 		return nil
@@ -111,7 +111,7 @@ var queuesParams = map[string]param{
 
 func parseChoice[T ~string](name, value string, dst *T, choices ...T) error {
 	if !slices.Contains(choices, T(value)) {
-		return badQueryf("%s is %s, not %q", name, joinWords(choices), value)
+		return badQueryf("%s must be %s, not %q", name, joinWords(choices), value)
 	}
 	*dst = T(value)
 	return nil

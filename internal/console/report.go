@@ -48,7 +48,7 @@ var partView = &view{params: map[string]param{
 	"queues": func(q *query, v string) error { q.report.queues = v; return nil },
 	"wait": func(q *query, v string) (err error) {
 		if q.report.wait, err = time.ParseDuration(v); err != nil || q.report.wait <= 0 || q.report.wait > maxReportWait {
-			return badQueryf("wait is a duration of at most 1h, such as 5s, not %q", v)
+			return badQueryf("wait must be a duration of at most 1h, such as 5s, not %q", v)
 		}
 		return nil
 	},
@@ -61,7 +61,7 @@ var reportView = &view{
 		"advice": func(q *query, v string) error {
 			q.report.advice = v
 			if !slices.Contains(report.Advices(), report.Advice(v)) {
-				return badQueryf("advice is one of %s, not %q", joinWords(report.Advices()), v)
+				return badQueryf("advice must be one of %s, not %q", joinWords(report.Advices()), v)
 			}
 			return nil
 		},

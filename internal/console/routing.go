@@ -31,7 +31,7 @@ type RoutingView struct {
 	lowered []*decide.Standing
 }
 
-var binds = map[string]string{"notfixed": "not fixed", "open": "on open", "group": "on group", "asqdef": "as the queue says"}
+var binds = map[string]string{"notfixed": "not fixed", "open": "on open", "group": "on group", "asqdef": "as the queue's DEFBIND"}
 
 const maxNameLength = 48
 
@@ -83,7 +83,7 @@ var firstHandParam = param(func(q *query, v string) error {
 
 func parseNameParam(paramName, v string, dst *string) error {
 	if len(v) > maxNameLength || strings.ContainsFunc(v, func(r rune) bool { return r <= ' ' || r > '~' }) {
-		return badQueryf("%s is a name of up to %d characters without blanks, not %q", paramName, maxNameLength, v)
+		return badQueryf("%s must be a name of up to %d characters without blanks, not %q", paramName, maxNameLength, v)
 	}
 	*dst = v
 	return nil
@@ -165,7 +165,7 @@ func (r *Route) subjectOf(s *RouteStep, c *RouteInstance) string {
 }
 
 func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance) triage.Text {
-	text := triage.Text{triage.Name(r.subjectOf(s, c)), triage.Plain(" is out: ")}
+	text := triage.Text{triage.Name(r.subjectOf(s, c)), triage.Plain(" is excluded: ")}
 	switch s.Number {
 	case 5:
 		text = append(text, triage.Plain("put is disabled."))
@@ -178,10 +178,10 @@ func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance
 	case 14:
 		text = append(text, triage.Plain("other channels were used more recently, CLWLMRUC."))
 	case 16:
-		text = append(text, triage.Plain("it confirms late, so it gets one batch at a time."))
+		text = append(text, triage.Plain("its channel confirms batches slowly, so it gets one batch at a time."))
 	default:
 		name, _, _ := strings.Cut(s.Rule, ":")
-		text = append(text, triage.Plain(name+" is "+c.Value+", and another has a higher one."))
+		text = append(text, triage.Plain(name+" is "+c.Value+", and another instance has a higher value."))
 	}
 	if lowering := snap.ownLowering(r.Queue, c.QMgr, stepLevers[s.Number]); lowering != nil {
 		text = append(text, triage.Plain(" "), triage.Link("situationd lowered it at "+wording.Time(lowering.At), triage.ItemPath(rule.Key{QMgr: c.QMgr, Queue: r.Queue})), triage.Plain("."))

@@ -12,7 +12,7 @@ func TestRouting_LateMember_HasItsReason(t *testing.T) {
 	t.Parallel()
 	route := &Route{Steps: []RouteStep{{Number: workload.StepConfirmations.Number(), Candidates: []RouteInstance{{QMgr: "QM2", Value: "LATE"}}}}}
 	reasons := route.exclusionReasons(&snapshot{Judgement: &triage.Judgement{}})
-	if want := "QM2 is out: it confirms late, so it gets one batch at a time."; len(reasons) != 1 || reasons[0].String() != want {
+	if want := "QM2 is excluded: its channel confirms batches slowly, so it gets one batch at a time."; len(reasons) != 1 || reasons[0].String() != want {
 		t.Errorf("the reasons are %v, want %q", reasons, want)
 	}
 	if rows := (&RoutingView{Route: route}).Rows(); rows[0].Name != "Confirmations" {
@@ -40,7 +40,7 @@ func TestRouting_TwoChannelsToOneInstance(t *testing.T) {
 	for _, cell := range (&RoutingView{Route: route}).Rows()[2].Cells[3:] {
 		got = append(got, cell.Share)
 	}
-	if want := []string{"QM2 is out: put is disabled.", "QM3 over A is out: the channel from QM1 is STOPPED.", "60 %", "20 %", "20 %"}; !slices.Equal(got, want) {
+	if want := []string{"QM2 is excluded: put is disabled.", "QM3 over A is excluded: the channel from QM1 is STOPPED.", "60 %", "20 %", "20 %"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -89,11 +89,11 @@ func describeLostReaders(list []*triage.Item) triage.Text {
 	subject := "All " + wording.NumberOf(len(list), "queue")
 	switch {
 	case last.Sub(first) < time.Second:
-		return triage.Text{triage.Plain(subject + " lost them at " + wording.Time(first) + ": look for one cause.")}
+		return triage.Text{triage.Plain(subject + " lost their readers at " + wording.Time(first) + ": look for a common cause.")}
 	case last.Sub(first) < time.Minute:
-		return triage.Text{triage.Plain(subject + " lost them between " + wording.Time(first) + " and " + wording.Time(last) + ": look for one cause.")}
+		return triage.Text{triage.Plain(subject + " lost their readers between " + wording.Time(first) + " and " + wording.Time(last) + ": look for a common cause.")}
 	}
-	return triage.Text{triage.Plain(subject + " have none.")}
+	return triage.Text{triage.Plain(subject + " have no reader.")}
 }
 
 // Unwatched summarizes what the rules do not cover, to explain why a queue is not listed.

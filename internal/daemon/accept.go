@@ -53,10 +53,10 @@ func Accept(ctx context.Context, o *Acceptance) (*accept.Report, string, error) 
 		return nil, "", err
 	}
 	if len(attributes) != 1 {
-		return nil, "", fmt.Errorf("%s doesn't show its attributes", q.Name)
+		return nil, "", fmt.Errorf("cannot display the attributes of %s", q.Name)
 	}
 	if host := localSite.actingHost(ctx, o.Data); host != "" {
-		return nil, "", fmt.Errorf("%w: the daemon on %s acts for %s, and only one daemon may; stop it, repeat this command, and start it again", apitype.ErrRefused, host, q.Name)
+		return nil, "", fmt.Errorf("%w: the daemon on %s acts for %s, and only one daemon may act; stop that daemon, repeat this command, and start the daemon again", apitype.ErrRefused, host, q.Name)
 	}
 	stateDir, err := os.MkdirTemp("", "accept-")
 	if err != nil {

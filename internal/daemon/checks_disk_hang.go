@@ -76,7 +76,7 @@ func (w *diskWatch) runUntil(ctx context.Context, wait func()) error {
 		case <-time.After(hungStopTime):
 		}
 		if err := w.hang(); err != nil {
-			return fmt.Errorf("%w; stopped without it, so start the daemon again when the disk answers", err)
+			return fmt.Errorf("%w; the daemon stopped without finishing that write; start it again when the disk answers", err)
 		}
 	}
 }

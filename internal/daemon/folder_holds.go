@@ -53,7 +53,7 @@ func openState(dir string, observe bool, logger hclog.Logger) (*stateFiles, erro
 	}
 	if !exists && (observe || isNewer(otherPath, path)) { // an older observe.db is from before the daemon began to act
 		if err := s.importFrom(otherPath); err != nil {
-			logger.Warn("cannot read the holds of the daemon's last run; situationd status lists those in force", "error", err)
+			logger.Warn("cannot read the holds of the daemon's last run; list the holds in force with situationd status", "error", err)
 		}
 	}
 	if s.DB, err = statedb.Open(path); err != nil {

@@ -129,7 +129,7 @@ func (d *Daemon) warnIfMQSCChanged(files []string, existed bool) error {
 		for i, name := range files {
 			commands[i] = "situationd mqsc -f " + name + " " + d.qmgr
 		}
-		d.logger.Warn("the MQSC files of the configuration file have changed, and run only when the queue manager is created; run them by hand",
+		d.logger.Warn("the MQSC files of the configuration file have changed, but the daemon runs them only when it creates the queue manager; run them by hand",
 			"command", strings.Join(commands, " && "))
 	}
 	return os.WriteFile(path, []byte(checksum), 0o640)

@@ -91,7 +91,7 @@ func (j *incidentJournal) wait(ctx context.Context) bool {
 func (j *incidentJournal) resume() {
 	page, err := journal.FindLast(j.path, "", maxResumedLines, journal.Filter{Result: string(journal.Noted)})
 	if err != nil {
-		j.logger.Warn("cannot read the open incidents; they begin again in the timeline", "error", err)
+		j.logger.Warn("cannot read the open incidents; the timeline will show them as new", "error", err)
 	}
 	j.remember(incident.Timeline(page.Lines))
 	for _, line := range page.Lines {

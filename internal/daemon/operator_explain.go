@@ -86,7 +86,7 @@ func (op *operator) whyNoItems(s *rule.Situation, queue string) string {
 	case latest == nil:
 		return s.Name + " has no item yet"
 	case s.Observe && op.isLeftToActingRule(s, queue, latest.Observation):
-		return s.Name + " leaves out the queues that an acting rule protects; explain that rule instead"
+		return s.Name + " leaves out the queues that an acting rule protects; run explain for the acting rule instead"
 	case queue != "":
 		if why := s.WhyNot(queue, latest.Observation); why != "" {
 			return fmt.Sprintf("%s, so %s does not watch %s of %s", why, s.Name, queue, op.qmgr)
@@ -137,7 +137,7 @@ func toExplanation(x *situations.Explained, engine actions.ItemState, lowered []
 		ServiceStatus: apitype.ServiceStatusOf(&x.Service),
 	}
 	if engine.MaxRuns > 0 {
-		out.Remarks = append(out.Remarks, fmt.Sprintf("the program has used %d of %d attempts; the count ends when the rule clears", engine.Runs, engine.MaxRuns))
+		out.Remarks = append(out.Remarks, fmt.Sprintf("the program has used %d of %d attempts; the count is reset when the rule clears", engine.Runs, engine.MaxRuns))
 	}
 	if engine.GaveUp && engine.Runs < max(engine.MaxRuns, 1) {
 		out.Remarks = append(out.Remarks, "the action has no attempt left; it runs again only when the rule acts again")
@@ -182,11 +182,11 @@ func itemRemarks(x *situations.Explained) []string {
 		}
 	}
 	add(x.Observe, "the rule only observes: it journals what it would do, and changes nothing")
-	add(x.Blind, "its verdict has been unknown for three intervals or more")
-	add(x.Flapping, "it changes too often; a custom rule lowers it only when the condition stays true")
-	add(x.Disarmed, "the key until ended it; it can open again once its formula was false")
+	add(x.Blind, "the rule's result has been unknown for three intervals or more")
+	add(x.Flapping, "the state changes too often, so a custom rule lowers the object only when the condition stays true")
+	add(x.Disarmed, "the rule's key until has closed the situation; it can open again after its formula has been false")
 	add(x.Maintained, "a maintenance window is open; the rule does not act")
-	add(x.Verdict == formula.Unknown && !x.Blind && !x.WarmsUp, "the last sample gave no verdict")
-	add(x.Expected && x.Sampled.IsZero(), "it should exist, but does not")
+	add(x.Verdict == formula.Unknown && !x.Blind && !x.WarmsUp, "the rule's result is unknown for the last sample")
+	add(x.Expected && x.Sampled.IsZero(), "the object should exist, but does not")
 	return out
 }

@@ -36,23 +36,23 @@ func (op *operator) StopReaders(ctx context.Context, by string, r apitype.StopRe
 	order := actions.StopOrder{IDs: r.Connections}
 	switch {
 	case (len(r.Connections) > 0) == (r.Idle != ""):
-		return apitype.Readers{}, badRequest("name the connections to end, or give the time for which their readers have made no get, but not both")
+		return apitype.Readers{}, badRequest("either name the connections to end, or give an idle time (how long a reader has made no get), but not both")
 	case len(r.Reason) > maxReasonLength:
 		return apitype.Readers{}, badRequest("the reason has more than %d characters", maxReasonLength)
 	case r.Idle != "":
 		d, err := rulefile.ParseDuration(r.Idle)
 		if err != nil || d <= 0 {
-			return apitype.Readers{}, badRequest("idle is a duration such as 60s, not %s", r.Idle)
+			return apitype.Readers{}, badRequest("idle must be a duration such as 60s, not %s", r.Idle)
 		}
 		order.Idle = d
 	}
 	for _, id := range r.Connections {
 		if !connectionID.MatchString(id) {
-			return apitype.Readers{}, badRequest("a connection has 16 hexadecimal digits, not %q; list them: situationd stop-connection %s", id, r.Queue)
+			return apitype.Readers{}, badRequest("a connection id must be 16 hexadecimal digits, not %q; list the ids with situationd stop-connection %s", id, r.Queue)
 		}
 	}
 	if op.observe {
-		return apitype.Readers{}, fmt.Errorf("%w: this daemon only observes; STOP CONN in runmqsc ends a connection", apitype.ErrRefused)
+		return apitype.Readers{}, fmt.Errorf("%w: this daemon only observes; end the connection with STOP CONN in runmqsc", apitype.ErrRefused)
 	}
 	if order.Idle > 0 && !op.config.QueueManager.Features().IdleTimes {
 		return apitype.Readers{}, badRequest("IBM MQ does not show when a connection last got a message; name the connections to end")

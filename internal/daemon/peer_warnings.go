@@ -20,7 +20,7 @@ func memberWarnings(client *peers.Client, add addWarning) {
 		}
 		wrong++
 		if wrong <= maxWrongPeers {
-			add(catalog.WrongPeer, "", "%s, so it cannot confirm actions; correct the members file", s.Err)
+			add(catalog.WrongPeer, "", "%s, so that daemon cannot confirm actions; correct the members file", s.Err)
 		}
 	}
 	if wrong > maxWrongPeers {

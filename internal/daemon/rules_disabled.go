@@ -48,7 +48,7 @@ func (d disabledRules) describe(lowered []decide.Standing) (texts []string) {
 			present = append(present, left[0].Attr+"("+left[0].After+")")
 			saved = append(saved, left[0].Attr+"("+left[0].Before+")")
 		}
-		texts = append(texts, fmt.Sprintf("%s stays at %s, because its rule %s has enabled: false; %s restores %s",
+		texts = append(texts, fmt.Sprintf("%s stays at %s, because its rule %s has enabled: false; run %s to restore %s",
 			target.Queue, strings.Join(present, " "), rule, cmdline.For(target.QMgr, "revert", target.Queue), strings.Join(saved, " ")))
 	}
 	if len(left) > 0 {

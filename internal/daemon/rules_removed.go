@@ -17,7 +17,7 @@ func describeSkippedClears(runner *situations.Runner, before, after *rule.Set) [
 	}
 	skipped, err := runner.SkippedClears(before, after)
 	if err != nil {
-		return []string{"cannot find the on_clear actions that will not run: " + err.Error()}
+		return []string{"cannot determine which on_clear actions the reload will skip: " + err.Error()}
 	}
 	var out []string
 	for _, s := range skipped[:min(len(skipped), maxNamedChanges)] {

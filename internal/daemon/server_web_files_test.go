@@ -44,7 +44,7 @@ func TestWebFiles_WarnAMonthBeforeACertificateExpires(t *testing.T) {
 		want := func(when string, texts ...string) {
 			t.Helper()
 			if got := files.check(time.Now()); !slices.EqualFunc(got, texts, func(w apitype.Warning, text string) bool {
-				return w.Code == "certificate-expires" && w.Text == text+"; renew it, with situationd init --renew if init made it, and --clients FILE if the site has one"
+				return w.Code == "certificate-expires" && w.Text == text+"; renew it; if init made it, run situationd init --renew, and add --clients FILE if the site has a clients file"
 			}) {
 				t.Errorf("%s: the warnings are %+v, want %q", when, got, texts)
 			}

@@ -28,7 +28,7 @@ func warnOfPausedMaxJob(rules *rule.Set, latest *sampler.Latest, statusOf func(q
 		}
 	}
 	for _, until := range slices.SortedFunc(maps.Keys(queues), time.Time.Compare) {
-		add(catalog.MaxJobPaused, "", "max_job pauses for %s until %s, because it has disconnected readers too often; a hung reader keeps its message meanwhile",
+		add(catalog.MaxJobPaused, "", "max_job is paused for %s until %s, because it has disconnected readers too often; until then, a hung reader is not disconnected and keeps its message",
 			wording.List(queues[until], maxNamed), until.Format("2006-01-02 15:04 MST"))
 	}
 }

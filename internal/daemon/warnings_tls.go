@@ -81,7 +81,7 @@ func refusedSender(channels []map[string]string) string {
 }
 
 func unencryptedWarning(channel string) string {
-	return fmt.Sprintf("the channel %s runs without TLS, because its definition required TLS only after the start; run STOP CHANNEL(%s) and START CHANNEL(%[2]s) at the sending end",
+	return fmt.Sprintf("the channel %s runs without TLS, because it started before its definition required TLS; run STOP CHANNEL(%s) and START CHANNEL(%[2]s) at the sending end",
 		channel, mqsc.Quote(channel))
 }
 

@@ -54,14 +54,14 @@ func actionsQuery(values url.Values, now time.Time) (apitype.ActionsQuery, error
 		}
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 1 || n > largestPage {
-			return q, fmt.Errorf("%s is a number from 1 to %d", name, largestPage)
+			return q, fmt.Errorf("%s must be a number from 1 to %d", name, largestPage)
 		}
 		q.Limit, q.Last = n, q.Last || name == "last"
 	}
 	isStrayBefore := q.Before != "" && !q.Last
 	isStrayAfter := q.Last && q.After != ""
 	if isStrayBefore || isStrayAfter {
-		return q, errors.New("use before with last, and after with limit")
+		return q, errors.New(`the parameter "before" goes only with "last", and "after" only with "limit"`)
 	}
 	for name, at := range map[string]*time.Time{"since": &q.Filter.Since, "until": &q.Filter.Until} {
 		if text := values.Get(name); text != "" {

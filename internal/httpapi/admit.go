@@ -38,13 +38,13 @@ func (a *Access) refusal(r *http.Request) string {
 		if a.isOwnName(r.Host) || hasLogin() {
 			return ""
 		}
-		return "Without a login, this port answers to localhost and addresses only, not to the name " + r.Host + ". " +
-			"Behind a proxy, http.external_url names the console's address."
+		return "Without a login, this port accepts only requests for localhost or an IP address, not for the name " + r.Host + ". " +
+			"Behind a proxy, set http.external_url to the console's address."
 	case a.TLSOff, a.fromProxy(r):
 		return ""
 	}
-	return "Another host needs TLS and a login. " +
-		"Give http.web_config tls_server_config and users. On a closed network or behind a proxy, write tls: off under http."
+	return "Requests from other hosts need TLS and a login. " +
+		"Add tls_server_config and users to the file that http.web_config names. On a closed network or behind a proxy, write tls: off under http."
 }
 
 func (a *Access) isOwnName(host string) bool {

@@ -40,7 +40,7 @@ func (a *api) examine(mux *http.ServeMux) {
 		case examining <- struct{}{}:
 			defer func() { <-examining }()
 		case <-ctx.Done():
-			a.fail(w, http.StatusServiceUnavailable, errors.New("another examination is under way"))
+			a.fail(w, http.StatusServiceUnavailable, errors.New("another run of situationd doctor is under way"))
 			return
 		}
 		if result, err := a.daemon.Examine(ctx, r.URL.Query().Get("digest")); err != nil {

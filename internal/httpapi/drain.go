@@ -29,7 +29,7 @@ func drainRequestOf(query url.Values) (r apitype.DrainRequest, err error) {
 	r.Except = query["except"]
 	if text := query.Get("timeout_s"); text != "" {
 		if r.TimeoutS, err = strconv.ParseFloat(text, 64); err != nil {
-			return r, fmt.Errorf("%w: timeout_s is a number of seconds, not %.60q", apitype.ErrBadRequest, text)
+			return r, fmt.Errorf("%w: timeout_s must be a number of seconds, not %.60q", apitype.ErrBadRequest, text)
 		}
 	}
 	r.Force, err = apitype.QueryFlag(query, "force")

@@ -85,7 +85,7 @@ func (w *failureWriter) Write(text []byte) (int, error) {
 	case http.StatusNotFound:
 		reason = "there is no such route; /api/v1/openapi.json lists the routes"
 	case http.StatusMethodNotAllowed:
-		reason = "this route has another method; use " + w.Header().Get("Allow")
+		reason = "this route does not accept that method; use " + w.Header().Get("Allow")
 	default:
 		reason = strings.TrimSpace(string(text))
 	}

@@ -71,7 +71,7 @@ func (m *metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case m.running <- struct{}{}:
 		defer func() { <-m.running }()
 	default:
-		http.Error(w, fmt.Sprintf("%d scrapes are being answered; try again", maxScrapes), http.StatusServiceUnavailable)
+		http.Error(w, fmt.Sprintf("the daemon is busy with %d other scrapes; try again", maxScrapes), http.StatusServiceUnavailable)
 		return
 	}
 	w.Header().Set("Content-Type", string(expfmt.NewFormat(expfmt.TypeTextPlain)))

@@ -17,7 +17,7 @@ func (a *api) propagation(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	if queue == "" {
-		a.fail(w, http.StatusBadRequest, errors.New("queue is needed"))
+		a.fail(w, http.StatusBadRequest, errors.New("the parameter queue is needed"))
 		return
 	}
 	answer, err := a.daemon.Propagation(r.Context(), queue, values)

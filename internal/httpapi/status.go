@@ -21,7 +21,7 @@ func (a *api) status(w http.ResponseWriter, r *http.Request) {
 		for _, state := range apitype.ItemStates {
 			names = append(names, string(state))
 		}
-		a.fail(w, http.StatusBadRequest, fmt.Errorf("state is %s or %s, not %q", strings.Join(names, ", "), apitype.StateActive, filter.State))
+		a.fail(w, http.StatusBadRequest, fmt.Errorf("state must be %s or %s, not %q", strings.Join(names, ", "), apitype.StateActive, filter.State))
 		return
 	}
 	if filter != (apitype.StatusFilter{}) {

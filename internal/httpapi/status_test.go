@@ -70,7 +70,7 @@ func TestHandler_StatusFilter(t *testing.T) {
 	for path, want := range map[string]string{
 		"/api/v1/status?queue=Q":                  `"qmgr":"Q  "`,
 		"/api/v1/status?situation=S&state=active": `"qmgr":" S active"`,
-		"/api/v1/status?state=closed":             `state is inactive, pending, open, recovering or active, not \"closed\"`,
+		"/api/v1/status?state=closed":             `state must be inactive, pending, open, recovering or active, not \"closed\"`,
 		"/api/v1/status":                          `"qmgr":""`,
 	} {
 		answer := httptest.NewRecorder()

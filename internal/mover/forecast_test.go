@@ -120,11 +120,11 @@ func TestForesee_ReportsWhyARunIsPrevented(t *testing.T) {
 	}{
 		{
 			"not lowered", "ALTER QLOCAL(DCQ1) PUT(ENABLED)", "", redistribute.Refused,
-			"messages put here return here (100 % of them); disable this instance first: ALTER QLOCAL(DCQ1) PUT(DISABLED); that refuses bound and addressed messages, so enable it again after the move",
+			"messages put here return here (100 % of them); disable this instance first: ALTER QLOCAL(DCQ1) PUT(DISABLED); MQ then refuses messages that are bound or addressed to the instance, so enable PUT again after the move",
 		},
 		{
 			"not lowered, CLWLUSEQ(ANY)", "ALTER QLOCAL(DCQ1) CLWLUSEQ(ANY)", "ALTER QLOCAL(DCQ1) CLWLUSEQ(QMGR)", redistribute.Refused,
-			"messages put here return here (50 % of them); disable this instance first: ALTER QLOCAL(DCQ1) PUT(DISABLED); that refuses bound and addressed messages, so enable it again after the move",
+			"messages put here return here (50 % of them); disable this instance first: ALTER QLOCAL(DCQ1) PUT(DISABLED); MQ then refuses messages that are bound or addressed to the instance, so enable PUT again after the move",
 		},
 		{"gets are disabled", "ALTER QLOCAL(DCQ1) GET(DISABLED)", "ALTER QLOCAL(DCQ1) GET(ENABLED)", redistribute.Refused, "the queue is GET(DISABLED)"},
 		{"no other instance", "SUSPEND QMGR CLUSTER(C1)", "RESUME QMGR CLUSTER(C1)", redistribute.Waiting, "no other instance is ready"},

@@ -61,7 +61,7 @@ func (b *ownBackouts) of(queue string) []api.MoveKey {
 func (b *ownBackouts) read(queue, path string) []api.MoveKey {
 	data, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		b.logger.Warn("cannot read which messages the mover has backed out; they stay on their queue", "queue", queue, "error", err)
+		b.logger.Warn("cannot read which messages the daemon backed out during a move; they stay on their queue", "queue", queue, "error", err)
 	}
 	keys := make([]api.MoveKey, len(data)/binary.Size(api.MoveKey{}))
 	if _, err := binary.Decode(data, binary.BigEndian, keys); err != nil {
@@ -81,7 +81,7 @@ func (b *ownBackouts) set(queue string, keys []api.MoveKey) {
 		return
 	}
 	if err := b.write(b.path(queue), keys); err != nil {
-		b.logger.Warn("cannot record which messages the mover has backed out; after a restart they stay on their queue", "queue", queue, "error", err)
+		b.logger.Warn("cannot record which messages the daemon backed out during a move; after a restart they stay on their queue", "queue", queue, "error", err)
 	}
 }
 
@@ -126,7 +126,7 @@ func (b *ownBackouts) createGetLog(queue string) string {
 		err = errors.Join(os.MkdirAll(b.dir, 0o700), os.WriteFile(path, nil, 0o600))
 	}
 	if err != nil {
-		b.logger.Warn("cannot record which messages the mover gets; after a crash they stay on their queue", "queue", queue, "error", err)
+		b.logger.Warn("cannot record which messages the daemon gets for a move; after a crash they stay on their queue", "queue", queue, "error", err)
 		return ""
 	}
 	return path

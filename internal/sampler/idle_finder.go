@@ -66,7 +66,7 @@ func (f *idleFinder) lookAfter(ctx context.Context, c connection, browser queueB
 	due, err := f.look(ctx, &l)
 	if err != nil {
 		f.link.DropIfBroken(c.conn, err)
-		f.link.Logger().Warn("cannot look for idle readers, so to_idle pauses", "for", failurePause, "error", err)
+		f.link.Logger().Warn("cannot look for idle readers, so moves by to_idle are paused", "for", failurePause, "error", err)
 		f.noLookUntil = time.Now().Add(failurePause)
 	}
 	return due, max(p.pause-time.Since(l.at), p.pause/2)

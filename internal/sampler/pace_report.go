@@ -19,7 +19,7 @@ import (
 func (s *Source) slowdowns() (list []apitype.Slowdown) {
 	if a := &s.alerts; a.isApart && a.interval() > a.every {
 		list = append(list, apitype.Slowdown{
-			Text: "rules that only alert read their queues about every " + roughly(a.interval()) + ", so that they delay no rescue",
+			Text: "the queues of rules that only alert are sampled about every " + roughly(a.interval()) + ", so that they do not delay the rules that act",
 		})
 	}
 	for _, a := range s.channels.wanted {
@@ -59,7 +59,7 @@ func (s *Source) logUnlisted() {
 }
 
 func (a *channelAnswer) slowdown() apitype.Slowdown {
-	times := " are read about every " + roughly(channelShare*a.took) + "; that takes " + roughly(a.took) + ", in which a rescue must wait"
+	times := " are read about every " + roughly(channelShare*a.took) + "; that takes " + roughly(a.took) + ", and delays the rules that act"
 	switch {
 	case a.Noun == allChannels.Noun:
 		return apitype.Slowdown{Text: "the definitions of channels" + times}

@@ -92,7 +92,7 @@ func (b *ibm) pulseObstacle(ctx context.Context, names []string, isVisible func(
 		return nil, commands, err
 	}
 	if manager["CMDEV"] == "ENABLED" {
-		return &PulseObstacle{Reason: "CMDEV(ENABLED) would make an event message of each quick check", Fix: "ALTER QMGR CMDEV(NODISPLAY)"}, commands, nil
+		return &PulseObstacle{Reason: "CMDEV(ENABLED) would cause an event message for each quick check", Fix: "ALTER QMGR CMDEV(NODISPLAY)"}, commands, nil
 	}
 	for _, name := range names {
 		if !strings.HasSuffix(name, "*") {

@@ -77,7 +77,7 @@ func openOrClose(ctx context.Context, runner ibmmq.Runner, o ibmmq.Options) (bac
 }
 
 // ErrNoRemoteCommands explains why connect: mqi cannot reach other members of the cluster.
-var ErrNoRemoteCommands = errors.New("connect: mqi asks only its own queue manager; give its configuration file as well")
+var ErrNoRemoteCommands = errors.New("with connect: mqi, commands reach only the daemon's own queue manager; give the other queue manager's configuration file as well")
 
 // newRunner returns a Runner for the named queue manager. Commands for another member of the cluster
 // travel through the queue manager of the configuration file, or through its mqweb gateway.

@@ -54,7 +54,7 @@ func (q QueueManager) display(ctx context.Context, noun, name string) ([]map[str
 // gather reads the definitions that a name resolves through, and the instances at their end.
 func (q QueueManager) gather(ctx context.Context, from string, req api.ExplainReq) (*view, error) {
 	if strings.ContainsAny(req.Queue, "*'") {
-		return nil, mqi.Errorf("EXPLAIN", req.Queue, mqi.MQRC_UNKNOWN_OBJECT_NAME, "this is not the name of one queue")
+		return nil, mqi.Errorf("EXPLAIN", req.Queue, mqi.MQRC_UNKNOWN_OBJECT_NAME, "this is not the name of a single queue")
 	}
 	managers, err := q.display(ctx, "QMGR", "")
 	if err != nil {
@@ -84,7 +84,7 @@ func (q QueueManager) gather(ctx context.Context, from string, req api.ExplainRe
 	if len(v.instances) == 0 {
 		step := "check the spelling, or open the queue there once, so that " + v.name() + " asks the full repositories"
 		if lost := v.describeLostRepositories(); lost != "" {
-			step = "it cannot ask, because " + lost + "; check that repository and its channel"
+			step = "it cannot ask the full repositories, because " + lost + "; check that repository and its channel"
 		}
 		return nil, mqi.Errorf("EXPLAIN", req.Queue, mqi.MQRC_UNKNOWN_OBJECT_NAME, "%s knows no instance of %s; %s", v.name(), queue, step)
 	}

@@ -91,7 +91,7 @@ func CheckListening(ctx context.Context, data, qmgr string) error {
 	case err == nil:
 		return conn.Close()
 	case errors.Is(err, os.ErrNotExist), errors.Is(err, unix.ECONNREFUSED):
-		return fmt.Errorf("%w, which does not answer: it is starting, ending, or a command like this one; try again", inUse(dir, qmgr))
+		return fmt.Errorf("%w, which does not answer: that process is a daemon that is starting or ending, or another situationd command; try again", inUse(dir, qmgr))
 	default:
 		return nil // the request that follows fails with a better error
 	}

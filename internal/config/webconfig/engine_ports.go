@@ -21,7 +21,7 @@ func (s *settings) hasLogin() bool {
 func (r *reader) checkForAMQP() {
 	switch {
 	case r.verifiesClients() && !r.hasClientCA():
-		r.Fail(r.At(r.top.Key(placeTLS)), "open", "write client_ca_file: ca.pem", "without a CA for clients, any certificate of a public CA would be a login")
+		r.Fail(r.At(r.top.Key(placeTLS)), "open", "write client_ca_file: ca.pem", "without a CA for clients, any certificate of a public CA would be accepted as a login")
 	case !r.hasLogin():
 		r.failForNoLogin()
 	}
@@ -97,7 +97,7 @@ func adaptToAMQP(https *tls.Config) *tls.Config {
 				return nil
 			}
 			if checkNames(certs, chains) != nil { // the toolkit's error calls the allowed names "found"
-				return errors.New("client_allowed_sans has no name of its certificate")
+				return errors.New("no name in the client's certificate is listed in client_allowed_sans")
 			}
 			return nil
 		}

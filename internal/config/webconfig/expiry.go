@@ -22,7 +22,7 @@ func (f *File) Expiring(now time.Time) (warnings []string) {
 	if s == nil {
 		return nil
 	}
-	port, remedy := "the port", "renew it, with situationd init --renew if init made it, and --clients FILE if the site has one"
+	port, remedy := "the port", "renew it; if init made it, run situationd init --renew, and add --clients FILE if the site has a clients file"
 	if f.opt.ForAMQP {
 		port, remedy = "the AMQP port", "renew it"
 	}

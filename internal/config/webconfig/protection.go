@@ -39,13 +39,13 @@ func (r *reader) compare(before *settings, usesTLS bool, stored lastgood.Copy) {
 	what, key := r.lostProtection(before, usesTLS)
 	help := "restore " + key
 	if stored != "" {
-		help += " from " + string(stored) + "\nto do without, delete that copy and restart the daemon or member with the port"
+		help += " from " + string(stored) + "\nto remove this protection on purpose, delete that copy and restart the daemon or member that has the port"
 	}
 	switch at := r.At(r.top.Key(key)); {
 	case what != "" && r.empty:
 		r.Fail(at, "open", help, "the file is empty, but the port had %s", what)
 	case what != "":
-		r.Fail(at, "open", help, "the port had %s, which this file drops", what)
+		r.Fail(at, "open", help, "the port had %s, which this file no longer sets", what)
 	case r.empty && !before.empty:
 		r.Fail(at, "missing", "restore the file, or remove web_config from the configuration file", "the file is empty")
 	}

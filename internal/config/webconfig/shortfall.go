@@ -58,7 +58,7 @@ func (o Options) Shortfall(f *File) *Shortfall {
 	case s == nil: // the file's error is the better message
 		return nil
 	case f.AwaitsRestart():
-		lacks, add = "no TLS yet", "restart its process, which applies that of "+o.Path
+		lacks, add = "no TLS yet", "restart the port's process to apply the TLS settings of "+o.Path
 	case s.tls.IsEnabled() && s.hasLogin():
 		return nil
 	case s.verifiesClients():

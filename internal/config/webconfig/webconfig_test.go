@@ -111,7 +111,7 @@ func TestMistakesHavePositionAndFix(t *testing.T) {
 	f := s.start()
 	for text, want := range map[string]string{
 		"":                                                   ":1:1: the file is empty, but the port had a login with a password; restore basic_auth_users from ",
-		"\nbasic_auth_users: {}\n":                           ":2:1: the port had a login with a password, which this file drops",
+		"\nbasic_auth_users: {}\n":                           ":2:1: the port had a login with a password, which this file no longer sets",
 		users + "  peer: " + hash:                            ":3:3: peer is set twice; the first is on line 2; remove one",
 		users + "  anna: Example4711":                        ":3:3: this user has no complete bcrypt hash; write NAME: HASH",
 		users + "  anna: *Example4711":                       ":3:9: a bare *",

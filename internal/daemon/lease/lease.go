@@ -110,7 +110,7 @@ func (l *Lease) Inactive() string {
 	defer l.mu.Unlock()
 	reason := l.state.inactiveReason(time.Now())
 	if reason != "" && l.untestedPlatform() != "" {
-		return "changes on " + l.untestedPlatform() + " were never tested, so this daemon only watches there until situationd accept has passed"
+		return "changes on " + l.untestedPlatform() + " were never tested, so this daemon changes nothing there until the test situationd accept has passed"
 	}
 	return reason
 }

@@ -104,9 +104,9 @@ func (r *itemReader) object(values map[string]any, line []byte) {
 	}
 	switch {
 	case !itemName().MatchString(name):
-		r.err = cmp.Or(r.err, fmt.Errorf("a line has no item, or one with a blank, a quote, a colon or a bracket: %.60q", line))
+		r.err = cmp.Or(r.err, fmt.Errorf("a line names no item, or the item's name has a blank, a quote, a colon or a bracket: %.60q", line))
 	case r.names[name]:
-		r.err = cmp.Or(r.err, fmt.Errorf("the item %s comes twice in one sample", name))
+		r.err = cmp.Or(r.err, fmt.Errorf("the item %s appears twice in one sample", name))
 	case len(r.items) >= maxItems:
 		r.err = cmp.Or(r.err, fmt.Errorf("there are more than %d items", maxItems))
 	default:
@@ -190,7 +190,7 @@ func (m *Meter) run(ctx context.Context, p *rule.Probe, limit time.Duration, ite
 	case ended.Timeout || ended.Killed:
 		return fmt.Errorf("%s did not end within %s", p.Command[0], limit)
 	case ended.Exit != 0:
-		return errors.New(cmp.Or(ended.Output, fmt.Sprintf("%s ended with %d", p.Command[0], ended.Exit)))
+		return errors.New(cmp.Or(ended.Output, fmt.Sprintf("%s ended with exit code %d", p.Command[0], ended.Exit)))
 	}
 	return nil
 }

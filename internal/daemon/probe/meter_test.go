@@ -170,10 +170,10 @@ func TestItems(t *testing.T) {
 		`{"item":"a","DEPTH":5}` + "\n{\"end\":true}\n":  "a[5]",
 		"\n  \n":                               "",
 		"DEPTH 5\n":                            "a line is not a JSON object",
-		`{"DEPTH":5}`:                          "a line has no item",
-		`{"item":"a b"}`:                       "a line has no item, or one with a blank",
+		`{"DEPTH":5}`:                          "a line names no item",
+		`{"item":"a b"}`:                       "a line names no item, or the item's name has a blank",
 		`{"error":"broker is gone"}`:           "broker is gone",
-		`{"item":"a"}` + "\n" + `{"item":"a"}`: "the item a comes twice in one sample",
+		`{"item":"a"}` + "\n" + `{"item":"a"}`: "the item a appears twice in one sample",
 		`{"item":"` + strings.Repeat("x", maxLine) + "\"}\n": "a line is longer than 65536 bytes",
 	} {
 		m := New(Options{Programs: programs{}, Logger: hclog.NewNullLogger()})

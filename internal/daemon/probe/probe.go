@@ -100,7 +100,7 @@ func get(ctx context.Context, address string) error {
 		return err
 	}
 	if to, err := answer.Location(); err == nil && answer.StatusCode/100 == 3 {
-		return fmt.Errorf("%s answers %s, to %s; a probe follows no redirects", address, answer.Status, to)
+		return fmt.Errorf("%s answers %s and redirects to %s; a probe follows no redirects", address, answer.Status, to)
 	}
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
 		return fmt.Errorf("%s answers %s", address, answer.Status)

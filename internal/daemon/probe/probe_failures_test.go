@@ -49,7 +49,7 @@ func TestProbe_ProgramFails_IsFailed(t *testing.T) {
 		"exec format error":        {Exit: -1, Err: errors.New("exec format error")},
 		"check did not end within": {Timeout: true},
 		"did not end within":       {Killed: true},
-		"check ended with 3":       {Exit: 3},
+		"check ended with exit code 3":       {Exit: 3},
 		"check ended with -1":      {Exit: -1},
 	} {
 		for _, items := range []string{"", "once", "stream"} {

@@ -128,7 +128,7 @@ func TestLarge_OpenAlertsOutlastARestart(t *testing.T) {
 		}
 		m.awaitAlert("QueueFull", 3*time.Minute)
 		m.wait(3 * time.Minute)
-		m.wantSlowdown("rules that only alert read their queues about every")
+		m.wantSlowdown("the queues of rules that only alert are sampled about every")
 		if n := strings.Count(m.metrics(), "\nibmmq_queue_depth{"); n < 500 {
 			t.Errorf("%d queues have a series", n)
 		}

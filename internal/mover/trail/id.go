@@ -23,7 +23,7 @@ func (id ID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 // UnmarshalText parses the format of String.
 func (id *ID) UnmarshalText(text []byte) error {
 	if len(text) != IDDigits {
-		return fmt.Errorf("an id has %d hex digits, not %d", IDDigits, len(text))
+		return fmt.Errorf("an id must have %d hex digits, not %d", IDDigits, len(text))
 	}
 	_, err := hex.Decode(id[:], text)
 	return err
@@ -47,13 +47,13 @@ func ParseID(text string) (id ID, digits int, err error) {
 		}
 	}
 	if len(s) == 0 || len(s) > IDDigits || len(s)%2 != 0 {
-		return id, 0, fmt.Errorf("a MsgId or CorrelId has %d hex digits, and %.60q has %d", IDDigits, text, len(s))
+		return id, 0, fmt.Errorf("a MsgId or CorrelId must have %d hex digits, but %.60q has %d", IDDigits, text, len(s))
 	}
 	if _, err := hex.Decode(id[:], []byte(s)); err != nil {
 		return id, 0, err
 	}
 	if id == (ID{}) {
-		return id, 0, errors.New("an id of zeros means that the message has none; give its other id")
+		return id, 0, errors.New("an id of all zeros identifies no message; give the message's other id (MsgId or CorrelId)")
 	}
 	return id, len(s), nil
 }

@@ -96,7 +96,7 @@ func (a *Answer[T]) Silence() string {
 	var reason string
 	switch role := r.Role(); {
 	case role == StandsBy:
-		reason = "the daemon stands by, and no daemon answers for the active host"
+		reason = "only the daemon on the standby host answers"
 	case role == NotReady:
 		reason = "the daemon is not ready: " + clip(r.Status.NotReady)
 	case r.Status.SampleError != "":

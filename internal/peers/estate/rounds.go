@@ -24,7 +24,7 @@ const (
 var (
 	// ErrAwaited is the error of a member that has not answered yet, and has no recent answer.
 	ErrAwaited   = errors.New("no answer yet")
-	errNotInTime = errors.New("no answer in time for this page; situationd status --members FILE waits longer")
+	errNotInTime = errors.New("no answer before the console's time limit; to wait longer, run situationd status --members FILE with your members file")
 	errClosed    = errors.New("the daemon is ending")
 )
 

@@ -61,7 +61,7 @@ func NewTable(answers []Answer[Facts]) *Table {
 		r := &t.Members[i]
 		// Nothing shows which revision is wanted: a rollout begins with a minority, and a restart loads old files anew.
 		if others := t.Answering - revisions[r.Rules]; r.Answers && others > 0 {
-			r.note("the rules differ from those of %s", wording.Count(others, "other"))
+			r.note("the rules differ from those of %s", wording.Count(others, "other member"))
 			r.Normal = false
 		}
 		r.Note = strings.Join(r.notes, "; ")

@@ -41,7 +41,7 @@ func TestTable_CombinesDaemonsOfOneQueueManager(t *testing.T) {
 		{down, daemon("QM2", ""), true, "acts (mq2b)|0|0|mq2a.example.com:9420: 502 Bad Gateway"},
 		{daemon("QM2", ""), daemon("QM2", ""), true, "acts (mq2a)|0|0|the daemon on mq2b acts too"},
 		{daemon("QM2", ""), daemon("QM2", standby+`,"rules":{"revision":"b"}`), true, "acts (mq2a)|0|0|the daemon on mq2b has other rules (b)"},
-		{daemon("QM2", standby), daemon("QM2", standby), false, "stands by (mq2a)|-|-|mq2a.example.com:9420: the daemon stands by, and no daemon answers for the active host"},
+		{daemon("QM2", standby), daemon("QM2", standby), false, "stands by (mq2a)|-|-|mq2a.example.com:9420: only the daemon on the standby host answers"},
 		{daemon("QM2", waits), down, false, "waits (mq2a)|-|-|mq2b.example.com:9420: 502 Bad Gateway; mq2a.example.com:9420: this daemon does not act, and no acting daemon answers"},
 		{daemon("QM2", `,"sample_error":"2059"`), daemon("QM2", standby), false, "acts (mq2a)|-|-|mq2a.example.com:9420: the queue manager does not answer its daemon: 2059"},
 		{daemon("QM2", `,"ready":false,"not_ready":"no sample"`), daemon("QM2", standby), false, "not ready (mq2a)|-|-|mq2a.example.com:9420: the daemon is not ready: no sample"},
@@ -76,7 +76,7 @@ func TestTable_CountsEachProblemAndInstanceOnce(t *testing.T) {
 	if diff := cmp.Diff([]string{"Rules aaaaaaaaaaaa: QM1, QM2, QM4, QM6, QM7", "Rules b: QM3"}, table.RevisionLines()); diff != "" {
 		t.Error(diff)
 	}
-	const differ = "the rules differ from those of 1 other" // the majority may have the old rules
+	const differ = "the rules differ from those of 1 other member" // the majority may have the old rules
 	want := []string{
 		"6 of 8 queue managers answer. 2 problems need you. 2 instances are lowered. 1 daemon only observes. 1 queue manager has a hold. Their rules differ. The numbers of 1 queue manager are incomplete.",
 		"QM5|no answer|-|-|QM5:9420: the daemon's release is older than 0.10.0, and cannot work beside this one; upgrade that daemon, and restart it",
@@ -86,7 +86,7 @@ func TestTable_CountsEachProblemAndInstanceOnce(t *testing.T) {
 		"QM6|acts|-|-|the daemon does not report all numbers; " + differ,
 		"QM7|acts|0|0|on hold: * (restoring is allowed); " + differ,
 		"QM1|acts|1|0|" + differ,
-		"QM3|observes|0|0|the rules differ from those of 5 others",
+		"QM3|observes|0|0|the rules differ from those of 5 other members",
 	}
 	if diff := cmp.Diff(want, append([]string{table.Summary}, rowsOf(table)...)); diff != "" {
 		t.Error(diff)

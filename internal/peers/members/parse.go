@@ -70,7 +70,7 @@ type listed struct{ line, index int }
 func (r *reader) members(root *yaml.Node) {
 	switch {
 	case root.Kind != yaml.SequenceNode:
-		r.Fail(yamlfile.StartOf(root), "type", example, "a members file is a list; this is %s", r.KindOf(root))
+		r.Fail(yamlfile.StartOf(root), "type", example, "a members file must be a list; this is %s", r.KindOf(root))
 		return
 	case len(root.Content) > maxMembers:
 		r.Fail(r.At(root), "too-long", "use one file for each group of clusters", "the file has %d members; the maximum is %d", len(root.Content), maxMembers)
@@ -94,7 +94,7 @@ func (r *reader) members(root *yaml.Node) {
 func (r *reader) group(item *yaml.Node) {
 	before := r.Count()
 	if n := yamlfile.Follow(item); len(n.Content) > 2*maxKeys || n.Tag == "!!null" {
-		r.Fail(r.At(item), "type", example, "a member is a map with the keys targets and labels")
+		r.Fail(r.At(item), "type", example, "a member must be a map with the keys targets and labels")
 		return
 	}
 	entries := r.Mapping(item, placeMember, example)
@@ -148,7 +148,7 @@ func (r *reader) memberFor(labels map[string]string, name, target *yaml.Node) *M
 	const twice = "the queue manager %s is listed twice; the first is on line %d"
 	m := &r.all[first.index]
 	if slices.Contains(m.Targets, yamlfile.Follow(target).Value) {
-		r.Fail(r.At(name), "twice", "list all hosts of one queue manager once", twice, qmgr, first.line)
+		r.Fail(r.At(name), "twice", "list all hosts of one queue manager in the targets of one member", twice, qmgr, first.line)
 		return nil
 	}
 	if maps.Equal(labels, m.Labels) {
@@ -165,7 +165,7 @@ func (r *reader) labels(n *yaml.Node) (map[string]string, yamlfile.Entries) {
 	}
 	entries := r.Pairs(n, "labels", "write labels: {__qmgr: QM1}")
 	if len(entries) > maxLabels {
-		r.Fail(r.At(n), "too-long", "", "a member has at most %d labels", maxLabels)
+		r.Fail(r.At(n), "too-long", "", "a member may have at most %d labels", maxLabels)
 		return nil, nil
 	}
 	labels := map[string]string{}
@@ -173,11 +173,11 @@ func (r *reader) labels(n *yaml.Node) (map[string]string, yamlfile.Entries) {
 		value := yamlfile.Follow(e.Value)
 		switch name, rest, hasColon := strings.Cut(e.Name, ":"); {
 		case hasColon && value.Tag == "!!null":
-			r.Fail(r.At(e.Key), "yaml", "write: "+name+": "+rest, "a space is missing after the colon behind %s", name)
+			r.Fail(r.At(e.Key), "yaml", "write: "+name+": "+rest, "a space is missing after the colon that follows %s", name)
 		case e.Name == "":
 			r.Fail(r.At(e.Key), "value", "use letters, digits and _", "a label has no name")
 		case value.Kind != yaml.ScalarNode:
-			r.Fail(r.At(e.Key), "type", "", "the label %s is a single value; this is %s", e.Name, r.KindOf(value))
+			r.Fail(r.At(e.Key), "type", "", "the label %s must be a single value; this is %s", e.Name, r.KindOf(value))
 		case value.Tag == "!!null":
 			labels[e.Name] = ""
 		default:
@@ -219,9 +219,9 @@ func (r *reader) targetNodes(n *yaml.Node) []*yaml.Node {
 	case list.Kind == yaml.SequenceNode:
 		return list.Content
 	case list.Kind == yaml.ScalarNode:
-		r.Fail(r.At(n), "type", "write targets: ["+yamlfile.Quote(list.Value)+"]", "targets is a list; Prometheus refuses a single value")
+		r.Fail(r.At(n), "type", "write targets: ["+yamlfile.Quote(list.Value)+"]", "targets must be a list; Prometheus refuses a single value")
 	default:
-		r.Fail(r.At(n), "type", `write targets: ["HOST:9420"]`, "targets is a list; this is %s", r.KindOf(list))
+		r.Fail(r.At(n), "type", `write targets: ["HOST:9420"]`, "targets must be a list; this is %s", r.KindOf(list))
 	}
 	return nil
 }
@@ -233,17 +233,17 @@ func (r *reader) checkTarget(target string, n *yaml.Node) {
 	isHost := hostName.MatchString(host) || net.ParseIP(host) != nil
 	switch _, rest, hasScheme := strings.Cut(target, "://"); {
 	case strings.Contains(target, "@"):
-		r.Fail(r.At(n), "secret", "write HOST:PORT, and the login as basic_auth beside the name of this file", "a target has no user or password")
+		r.Fail(r.At(n), "secret", "write HOST:PORT, and the login as basic_auth beside the name of this file", "a target may not contain a user or password")
 	case hasScheme:
 		r.Fail(r.At(n), "address", "write "+yamlfile.Quote(strings.TrimRight(rest, "/"))+", and the scheme as the label __scheme__",
-			"the target %s has a scheme; a target is HOST:PORT", target)
+			"the target %s has a scheme; a target must be HOST:PORT", target)
 	case hostName.MatchString(target) || net.ParseIP(strings.Trim(target, "[]")) != nil:
 		r.Fail(r.At(n), "address", "write "+yamlfile.Quote(net.JoinHostPort(strings.Trim(target, "[]"), "9420")), "the target %s has no port", target)
 	case err != nil || portErr != nil || number == 0 || !isHost:
 		r.Fail(r.At(n), "address", `write the host and the port of the daemon's http.listen: "mq1.example.com:9420"`,
 			"the target %s is not HOST:PORT", yamlfile.Quote(target))
 	case r.targets[key] > 0:
-		r.Fail(r.At(n), "twice", "each daemon has a port of its own, and one queue manager",
+		r.Fail(r.At(n), "twice", "give each queue manager's daemon its own port, and list it once",
 			"the target %s is listed twice; the first is on line %d", target, r.targets[key])
 	default:
 		r.targets[key] = n.Line

@@ -89,7 +89,7 @@ wait "${senders[@]}"
 
 # has_no_limit ROW: one thread may hold messages of two queues, and no transaction shows which of them it works on.
 has_no_limit() { [[ $1 == TURNS || $1.$fault == SESSION.frozen ]]; }
-is_paused() { prints "max_job pauses for .*\b$1\b" eval 'situationd status --all --qmgr QM2 || true'; }
+is_paused() { prints "max_job is paused for .*\b$1\b" eval 'situationd status --all --qmgr QM2 || true'; }
 
 failures=0
 expect() { (($2)) || { echo "$row, $fault: $1"; failures=$((failures + 1)); }; }
