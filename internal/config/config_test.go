@@ -180,7 +180,7 @@ func TestParse_Mistakes_AreReportedWithPositionAndFix(t *testing.T) {
 		{good + "data: !x\n", "3:7: error: a value that starts with ! is a tag to YAML and would be lost; put it in quotes [yaml]"},
 		{good + "rules: [rules.yaml]\n", "3:1: error: rules is set twice; the first is on line 2 [twice]"},
 		{good + "log:\n\tlevel: info\n", "4:1: error: this line is indented with a tab; YAML needs spaces [yaml]"},
-		{"queue_manager: {name: QM2}\nrules: rules.yaml\n", "2:8: error: rules is a list; this is a single value [type]"},
+		{"queue_manager: {name: QM2}\nrules: rules.yaml\n", "2:8: error: rules must be a list; this is a single value [type]"},
 		{"queue_manager: {name: QM2}\nrules: [none.yaml]\n", "2:9: error: there is no file " + filepath.Join(dir, "none.yaml") + " [file]"},
 		{good + "samples: {size: 5}\n", "3:17: error: size must be off, or a whole number of MB or GB from 1MB to 9999GB, not 5 [range]"},
 		{"a: [\n", "1:4: error: this [ is never closed [yaml]"},
@@ -224,7 +224,7 @@ func TestParse_Access_IsChecked(t *testing.T) {
 		`external_url: "https://mq.example", proxy: {from: [everywhere]}`:                   "the key from must list addresses or networks, not everywhere [address]",
 		`external_url: "https://mq.example", proxy: {from: ["0.0.0.0/0"]}`:                  "the key from must list addresses or networks, not 0.0.0.0/0 [address]",
 		`external_url: "https://mq.example", proxy: {from: [127.0.0.1]}`:                    "the proxy is on this host, so every user of this host can send the proxy's headers and pose as anybody; if web_config has users, the impostor also needs one of their passwords [loopback]",
-		`external_url: "https://mq.example", proxy: {from: [10.0.0.5], user_header: "X Y"}`: "user_header is the name of a header, not X Y [value]",
+		`external_url: "https://mq.example", proxy: {from: [10.0.0.5], user_header: "X Y"}`: "user_header must be the name of a header, not X Y [value]",
 		`external_url: "ftp://mq.example"`:                                                  "external_url must be an http or https address, not ftp://mq.example [url]",
 		`web_config: web.yml, operators: alice`:                                             "",
 	} {

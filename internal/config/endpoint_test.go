@@ -120,7 +120,7 @@ func TestParse_EndpointMistakes_AreReported(t *testing.T) {
 		{"authorization: {credentials: secret}", "write credentials_file"},
 		{"basic_auth: {password_file: pw}", "no username"},
 		{"authorization: {type: Bearer}", "no credentials_file"},
-		{"basic_auth: {username: u, password_file: nowhere}", "there is no file"},
+		{"basic_auth: {username: u, password_file: nowhere}", "does not exist"},
 		{"basic_auth: {username: u, password_file: pw}, bearer_token_file: pw", "at most one of basic_auth"},
 		{"oauth2: {client_id: u}", "token_url"},
 		{"tls_config: {ca_file: pw}", "CA cert"},
@@ -129,7 +129,7 @@ func TestParse_EndpointMistakes_AreReported(t *testing.T) {
 		{`proxy_url: "proxy:3128"`, "proxy_url must be an http"},
 		{"no_proxy: localhost", "proxy_url must also be"},
 		{"http_headers: {Authorization: {values: [secret]}}", "not allowed"},
-		{"http_headers: [X]", "is a map"},
+		{"http_headers: [X]", "must be a map"},
 	} {
 		for _, list := range []string{"alertmanagers", "webhooks"} {
 			text := "queue_manager: {name: Q}\nrules: [rules.yaml]\n" + list + `: [{url: "https://h.example.com", ` + test.keys + "}]\n"

@@ -51,7 +51,7 @@ func TestChange_ConfirmsThenActs(t *testing.T) {
 		form url.Values
 		done string
 	}{
-		{"/change/revert?queue=DCQ1", []string{"ALTER QLOCAL(DCQ1) PUT(ENABLED)", "No application reads it", "12 stay on QM2", "situationd revert DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}, "reason": {"reader is back"}}, "alice reverts DCQ1 (all: false): reader is back"},
+		{"/change/revert?queue=DCQ1", []string{"ALTER QLOCAL(DCQ1) PUT(ENABLED)", "No application reads the queue", "12 stay on QM2", "situationd revert DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}, "reason": {"reader is back"}}, "alice reverts DCQ1 (all: false): reader is back"},
 		{"/change/hold?queue=DCQ1", []string{"lower nothing", "situationd hold DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}, "for": {"2h"}, "reason": {"update"}}, "alice holds DCQ1 for 2h: update"},
 		{"/change/release?queue=ORDERS.*", []string{"bob", "situationd release &#39;ORDERS.*&#39; --qmgr QM2"}, url.Values{"queue": {"ORDERS.*"}}, "alice releases ORDERS.*"},
 		{"/change/redistribute?queue=DCQ1", []string{"10 to QM3", "2, bound to this instance", "situationd redistribute DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}}, "alice moves DCQ1 []"},

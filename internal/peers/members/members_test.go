@@ -90,7 +90,7 @@ func TestMistakesHavePositionAndFix(t *testing.T) {
 		{one("a:1", "site: x"), "m.yaml:1:3: a member has no label __qmgr with the name of its queue manager; write labels: {__qmgr: NAME}"},
 		{one("a:1", "__qmgr: ~"), "a member has no label __qmgr"},
 		{one("a:1", "qmgr: A"), "write __qmgr instead of qmgr"},
-		{one("a:1", "__qmgr:A"), "a space is missing after the colon behind __qmgr"},
+		{one("a:1", "__qmgr:A"), "a space is missing after the colon that follows __qmgr"},
 		{one("a:1", "__qmgr: A B"), "__qmgr is not the name of a queue manager"},
 		{one("a:1", "__qmgr: A, __qmgr: B"), "__qmgr is set twice"},
 		{one("a:1", "__qmgr: A, __scheme__: ftp"), "m.yaml:1:54: __scheme__ is never ftp; it is http or https"},
