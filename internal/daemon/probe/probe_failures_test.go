@@ -46,11 +46,11 @@ func (e fakeProgram) Run(ctx context.Context, p program.Program, _ func(program.
 func TestProbe_ProgramFails_IsFailed(t *testing.T) {
 	t.Parallel()
 	for want, ended := range map[string]program.Ended{
-		"exec format error":            {Exit: -1, Err: errors.New("exec format error")},
-		"check did not end within":     {Timeout: true},
-		"did not end within":           {Killed: true},
-		"check ended with exit code 3": {Exit: 3},
-		"check ended with -1":          {Exit: -1},
+		"exec format error":             {Exit: -1, Err: errors.New("exec format error")},
+		"check did not end within":      {Timeout: true},
+		"did not end within":            {Killed: true},
+		"check ended with exit code 3":  {Exit: 3},
+		"check ended with exit code -1": {Exit: -1},
 	} {
 		for _, items := range []string{"", "once", "stream"} {
 			m := New(Options{Programs: fakeProgram{Ended: ended}, Logger: hclog.NewNullLogger()})
