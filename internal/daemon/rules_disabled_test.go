@@ -21,7 +21,7 @@ func TestDisabledRules_DescribeOnlyTheirOwnValues(t *testing.T) {
 		value("CHANNEL(X)", "CLWLPRTY", "Old"), value("CHANNEL(X)", "CLWLRANK", "Off"), value("D", "CLWLPRTY"),
 	})
 	want := "CHANNEL(X) stays at CLWLPRTY(0) CLWLRANK(0), because its rule Off has enabled: false; " +
-		"situationd revert 'CHANNEL(X)' --qmgr QM1 to restore CLWLPRTY(5) CLWLRANK(5)"
+		"run situationd revert 'CHANNEL(X)' --qmgr QM1 to restore CLWLPRTY(5) CLWLRANK(5)"
 	if !slices.Equal(got, []string{want}) {
 		t.Errorf("got %q", got)
 	}
