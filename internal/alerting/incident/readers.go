@@ -32,7 +32,7 @@ var wordsFor = map[Reader]readerWords{
 		one: "The backout queue of $Q grows", many: "The backout queues of $Q grow", bare: "The backout queue grows", next: "Read the application's log on $M.",
 	},
 	ReaderReturning: {
-		one: "The reader of $Q keeps returning messages", many: "Readers of $Q keep returning messages", bare: "The reader keeps returning messages",
+		one: "The reader of $Q keeps backing out messages", many: "Readers of $Q keep backing out messages", bare: "The reader keeps backing out messages",
 		next: "Read the application's log on $M to see why it backs out or releases the messages. Remove the cause, or have the application reject them.",
 	},
 	ReaderSlow: {

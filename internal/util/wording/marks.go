@@ -7,8 +7,6 @@ const (
 	SetByOther = "somebody else set "
 	// CancelledBy begins the reason of a run that a person has cancelled.
 	CancelledBy = "cancelled by "
-	// OnTrial is part of the reason of an action during a trial.
-	OnTrial = "on probation"
 	// CannotLookUp begins the error for a host whose name has no address.
 	CannotLookUp = "cannot look up the host "
 	// DaemonIs begins the answers of /-/healthy and /-/ready.
@@ -21,8 +19,10 @@ const (
 	WrittenByInit = "Written by situationd init."
 )
 
-// One package writes each of these phrases into an error, and another package looks for it.
+// One package writes each of these phrases into an error or a reason, and another package looks for it.
 const (
+	// OnTrial is part of the reason of an action during a probation. Only the demo looks for it, in its own journals.
+	OnTrial = "on probation"
 	// CommandServer is the operation of an error that only the command server has caused.
 	CommandServer = "command server"
 	// DiskHangs follows the name of an embedded queue manager that refuses an inquiry.
