@@ -97,7 +97,7 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 // describeProgress describes the progress toward the next phase.
 func (s *liveSituation) describeProgress(it *item) string {
 	if it.warmsUp() {
-		return "the rule has no result yet, because it needs more earlier samples"
+		return "the rule has no result yet, because the daemon has not collected enough samples"
 	}
 	st := it.state
 	if st == nil {

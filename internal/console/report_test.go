@@ -58,7 +58,7 @@ func TestReport(t *testing.T) {
 		{"/report?since=soon", 400, "is neither a duration", "<table"},
 		{"/report?format=csv&q=dcq", 200, "\n'=<b>&',2,survey,1,70,1204,", "<html"},
 		{"/report?format=rules", 200, "      name: DCQ1\n", "redistribute"},
-		{"/report?format=mqsc", 200, "not a name", "ALTER"},
+		{"/report?format=mqsc", 200, "not a valid", "ALTER"},
 		{"/report?format=json", 200, `"advice":"protect"`, `"unserved"`},
 		{"/report?format=csv&since=2d", 503, "not finished", "queue,"},
 		{"/api/v1/report", 200, `"depth":1204`, "progress"},

@@ -60,6 +60,6 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		if r.largest != "" {
 			where = ", and queue " + r.largest + " uses the largest part"
 		}
-		add(catalog.MemoryFull, "", "nonpersistent messages and large properties use at least %d %% of their memory%s; at the limit their puts fail with 2056, and inbound channels pause", memoryNearlyFull, where)
+		add(catalog.MemoryFull, "", "the memory for nonpersistent messages and large properties is at least %d %% full%s; when it is full, puts of such messages fail with 2056, and inbound channels pause", memoryNearlyFull, where)
 	}
 }

@@ -110,7 +110,7 @@ var ChannelTable = newTable(GroupChannel, []Attribute{
 	channelText("QMTYPE", fromClusQMgr, "whether the other end is a full repository (REPOS)", func(a *ChannelAttributes) string { return a.QMTYPE }, "REPOS", "NORMAL"),
 	channelText("SUSPEND", fromClusQMgr, "whether the queue manager at the other end is suspended from the cluster", func(a *ChannelAttributes) string { return a.SUSPEND }, "YES", "NO"),
 
-	channelText("STATUS", fromChStatus, "status of the channel; INACTIVE if MQ shows none; unknown if the channel's instances differ", func(a *ChannelAttributes) string { return a.STATUS },
+	channelText("STATUS", fromChStatus, "status of the channel; INACTIVE if MQ shows none; the value is unknown while the channel's instances have different statuses", func(a *ChannelAttributes) string { return a.STATUS },
 		"INACTIVE", "BINDING", "STARTING", "RUNNING", "STOPPING", "RETRYING", "STOPPED", "REQUESTING", "PAUSED", "DISCONNECTED", "INITIALIZING", "SWITCHING"),
 	channelText("SUBSTATE", fromChStatus, "detail of the status; empty while the channel is not active", func(a *ChannelAttributes) string { return a.SUBSTATE }),
 	channelText("INDOUBT", fromChStatus, "whether a batch was sent and not confirmed, by any instance of the channel", func(a *ChannelAttributes) string { return a.INDOUBT }, "YES", "NO"),

@@ -172,7 +172,7 @@ var (
 	RuleCannotWork = warning(Kind{
 		Code: "rule-cannot-work", Level: NeedsYou, Title: "Rule cannot work", Alert: "RuleCannotWork",
 		Summary: "A rule on $QMGR cannot work as it is written",
-		Done:    "situationd still runs the rule as it is written.",
+		Done:    "situationd has not disabled the rule, but the rule will not work as intended until you correct it.",
 	})
 	OldDrain = warning(Kind{
 		Code: "old-drain", Level: NeedsYou, Title: "Still drained", Alert: "StillDrained", Check: CheckStatus,

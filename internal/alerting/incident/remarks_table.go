@@ -158,7 +158,7 @@ var remarkTable = []remarkWords{
 	{code: Untested, now: "No message is left to show whether the reader works again", shown: inIncidents},
 	{code: Overran, now: "A job took longer than max_job"},
 	{code: MayBeBlocked, next: "if the application runs, restart it, or find out what that job waits for"},
-	{code: Poison, next: "a reader backed out ${count} ${message|messages}, so read its log first, and take any poison message off the queue"},
+	{code: Poison, next: "a reader backed out ${count} ${message|messages}, so before you start it, read its log and take any poison message off the queue"},
 	{code: Restores, next: "situationd then restores what it changed", shown: inAccounts},
 
 	{code: Set, now: "situationd has set ${name}"},

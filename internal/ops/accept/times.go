@@ -91,7 +91,7 @@ func (r *run) movedAge(ctx context.Context) (string, error) {
 	if after > elapsed+time.Second {
 		return "", fmt.Errorf("MSGAGE goes on counting: %s before the move, %s after it", before, after)
 	}
-	return fmt.Sprintf("MSGAGE starts again: %s before the move, %s after it", before, after), nil
+	return fmt.Sprintf("a move resets MSGAGE: it was %s before the move, and is %s after it", before, after), nil
 }
 
 // age waits until the move queue of a site has a message of at least the given age, and returns MSGAGE.

@@ -248,7 +248,7 @@ func (j *judge) authorities() {
 			j.Add(apitype.CheckUnknown, "authority", example, "the authorities of %s on %s were not checked", j.User, wording.Count(unasked, "object"))
 		}
 		if slices.ContainsFunc(j.grants(), func(g grant) bool { return g.purpose == toSuspend }) {
-			j.Add(apitype.CheckUnknown, "authority", "on a test system, run situationd accept with --suspend",
+			j.Add(apitype.CheckUnknown, "authority", "on a test system, run "+cmdline.Own("accept")+" with --suspend",
 				"SUSPEND QMGR and RESUME QMGR may need the group mqm rather than CHG, and either one allows %s to obtain every other authority", j.User)
 		}
 		if len(j.Findings) == before && len(j.Refusals.Opens) == 0 {

@@ -323,7 +323,7 @@ func (d *Drainer) checkResumed(drain *actions.Drain, manager *sample.Row) error 
 	for _, cluster := range drain.Clusters {
 		isRules := func(s decide.Standing) bool { return s.Attr == sample.AttrSuspend+"("+cluster+")" }
 		if slices.Contains(manager.Suspended, cluster) && !slices.ContainsFunc(d.Engine.Lowered(), isRules) {
-			return fmt.Errorf("the drain has ended, but %s is suspended in %s again; unless a person did that, run RESUME QMGR CLUSTER(%s)", d.QMgr, cluster, cmdline.MQSC(cluster))
+			return fmt.Errorf("the drain has ended, but %s is suspended in %s again; unless it was suspended on purpose, run RESUME QMGR CLUSTER(%s)", d.QMgr, cluster, cmdline.MQSC(cluster))
 		}
 	}
 	return nil

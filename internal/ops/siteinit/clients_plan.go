@@ -57,7 +57,7 @@ func (s *State) takeClients(h *Host) error {
 	s.copies = map[string]map[string]string{}
 	for _, m := range h.clients.members {
 		if known := s.Site.Member(m.QMgr); known == nil || !slices.Equal(known.Targets(), m.Targets()) {
-			return fmt.Errorf("%s: the site has no member %s with this address, and nothing was changed; run %s on %s, and add --from with its bundle",
+			return fmt.Errorf("%s: the site has no member %s with this address, and nothing was changed; run %s on %s, and then repeat this command with --from and the bundle written there",
 				m.place, m.QMgr, memberCommand(&m.Member), s.Site.FirstHost)
 		}
 		d := h.qmgr(m.QMgr).Daemon

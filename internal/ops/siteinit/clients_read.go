@@ -188,7 +188,7 @@ func (r *clientsReader) fitsLimits(n *yaml.Node, key string, length, added int) 
 	case length > maxListLength:
 		r.reject(n, help, "%s has %d values, and the limit is %d", key, length, maxListLength)
 	case r.listed > maxListed:
-		r.reject(n, help, "the lists of all members have more than %d values; a default counts for each member", maxListed)
+		r.reject(n, help, "the members' lists have more than %d values in total; a default list is counted once for each member that uses it", maxListed)
 	default:
 		return true
 	}
