@@ -13,7 +13,7 @@ func TestProtectAndDoctor_NameThePriceOfReadAhead(t *testing.T) {
 	t.Parallel()
 	const queue = "DEFINE QLOCAL(PAY) CLUSTER(C1) DEFBIND(NOTFIXED)"
 	s := newRealSite(t, queue+" DEFREADA(YES)\nDEFINE QLOCAL(OTHER) DEFREADA(YES)", queue+"\nDEFINE QALIAS(FAST) TARGET(PAY) DEFREADA(YES)")
-	s.as("protect PAY --move --dry-run", 0, `DEFREADA\(YES\), an AMQP reader holds up to 1,000`, `DEFREADA\(YES\) on FAST, `, "partly protected")
+	s.as("protect PAY --move --dry-run", 0, `DEFREADA\(YES\), an AMQP reader fetches up to 1,000`, `DEFREADA\(YES\) on FAST, `, "partly protected")
 	s.as("protect PAY --move --yes", 0)
 	doctor := func(qmgr string) string {
 		_, output := s.run(nil, "situationd", "doctor", "--config", filepath.Join(s.dir, qmgr+".yaml"))

@@ -160,7 +160,7 @@ func (l *leftovers) warnings() (texts []string) {
 	}
 	lowered := l.engine.Lowered()
 	for _, s := range lowered[:min(len(lowered), maxLeftoverWarnings)] {
-		texts = append(texts, fmt.Sprintf("%s is lowered to %s(%s), and this daemon only observes; when the instance has a reader, restore %[2]s(%[4]s) with %[5]s",
+		texts = append(texts, fmt.Sprintf("this daemon only observes, so %s stays lowered to %s(%s); when the instance has a reader, restore %[2]s(%[4]s) with %[5]s",
 			s.Target.Queue, s.Attr, s.After, s.Before, cmdline.For(s.Target.QMgr, "revert", s.Target.Queue)))
 	}
 	if len(lowered) > maxLeftoverWarnings {
