@@ -1,6 +1,10 @@
 package apitype
 
-import "github.com/situationd/situationd/internal/protection/rating"
+import (
+	"slices"
+
+	"github.com/situationd/situationd/internal/protection/rating"
+)
 
 // Protection is the verdict on whether messages of a watched queue would keep flowing if its
 // readers died now.
@@ -30,7 +34,7 @@ func (g *Gap) IsAboutMonitoring() bool { return g.Reason == rating.NoMonQ }
 
 // MayFollowSilence reports whether the silent daemon of another instance causes such a gap.
 func (g *Gap) MayFollowSilence() bool {
-	return g.Reason == rating.NoWitness || g.Reason == rating.NoDaemon || g.Reason == rating.Backlog
+	return slices.Contains([]rating.Code{rating.NoWitness, rating.NoDaemon, rating.Backlog, rating.UnknownTarget}, g.Reason)
 }
 
 // IsHold reports whether a hold causes the gap.

@@ -71,7 +71,11 @@ func writeReasons(b *bytes.Buffer, records []*apitype.QueueRecord, findings []ap
 		row.queues, row.varies = append(row.queues, q.Queue), row.varies || row.fix != fix
 	}
 	for _, q := range records {
-		if text := joinReason(string(q.Reason), q.Detail); text != "" {
+		text := q.Detail
+		if !strings.HasPrefix(text, string(q.Reason)) { // the text of a hold begins with its reason
+			text = joinReason(string(q.Reason), text)
+		}
+		if text != "" {
 			add(q, text, newestFix(q, gapsOf[q.Queue]))
 		}
 		if q.Hours != "" && q.Reason != apitype.ReasonOutsideHours {
