@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/apitype"
-	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -19,7 +18,7 @@ func (r *Report) AddScrapes(s *apitype.Scrapes) {
 	}
 	const check = "Prometheus"
 	const risk = "nobody would be alerted to the loss of this host, its daemon or its queue manager"
-	fix := "set up Prometheus as in the manual's paging.md; " + cmdline.Own("init") + " on the site's first host prints the steps; if you used init --clients, the files are in the subfolder \"operator\" of its output"
+	fix := "set up Prometheus as in the manual's paging.md"
 	pause := time.Duration(s.PauseS) * time.Second
 	switch {
 	case pause > maxScrapePause:

@@ -220,7 +220,7 @@ job_company() {
 
 	local install='s/FILE/company.pem/g; s/$/ --yes/'
 	issue 2 other
-	prints "lacks mq2, the host of QM2's listen" follow 2 '^situationd init --cert FILE' "$install"
+	prints "lacks the name mq2 .the host of QM2's listen" follow 2 '^situationd init --cert FILE' "$install"
 	for host in 1 2 3; do
 		issue $host mq$host
 		follow $host '^situationd init --cert FILE' "$install"
