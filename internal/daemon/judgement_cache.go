@@ -25,6 +25,7 @@ type judgeInputs struct {
 	sample              *sample.Observation
 	rules               *rule.Set
 	isLate, drainCounts bool
+	closedWays          map[string]string // doctor asks for the verdicts right after its pings
 	rest                triage.Facts
 }
 

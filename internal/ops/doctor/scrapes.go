@@ -17,7 +17,7 @@ func (r *Report) AddScrapes(s *apitype.Scrapes) {
 		return
 	}
 	const check = "Prometheus"
-	const risk = "nobody would be alerted to the loss of this host, its daemon or its queue manager"
+	const risk = "no alert would report the loss of this host, its daemon or its queue manager"
 	fix := "set up Prometheus as in the manual's paging.md"
 	pause := time.Duration(s.PauseS) * time.Second
 	switch {
